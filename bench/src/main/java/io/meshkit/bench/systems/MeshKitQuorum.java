@@ -46,7 +46,8 @@ final class MeshKitQuorum extends SystemUnderTest {
      * @param basePort passed to {@code omnirelay quorum up}
      * @param raftLinks the value of the setting {@code raft.links}
      */
-    static MeshKitQuorum create(Path directory, int basePort, boolean raftLinks) throws IOException, InterruptedException {
+    static MeshKitQuorum create(Path directory, int basePort, boolean raftLinks)
+            throws IOException, InterruptedException {
         try (ScratchQuorum quorum = ScratchQuorum.inDirectory(directory, Omnirelay.ofThisInstallation())) {
             quorum.up("--base-port=" + basePort);
             ClientContext context = ClientContext.load(quorum.clientConfigFile());
@@ -57,7 +58,8 @@ final class MeshKitQuorum extends SystemUnderTest {
                         Files.readString(nodeDirectory.resolve("pid")).strip());
                 Path console = directory.resolve(endpoint.node() + ".console.log");
                 nodes.add(SupervisedProcess.of(
-                        endpoint.node(), new NodeProcess.Spec(commandLine(pid, raftLinks), nodeDirectory, console, Map.of())));
+                        endpoint.node(),
+                        new NodeProcess.Spec(commandLine(pid, raftLinks), nodeDirectory, console, Map.of())));
             }
             quorum.down();
             return new MeshKitQuorum(context, nodes, raftLinks);

@@ -102,7 +102,9 @@ class ContendersIT {
                 Instance.Lease lease = provider.register("orders", "kept");
                 system.kill(driver.leader());
 
-                assertThat(Await.every(100).ignoreExceptionsInstanceOf(IOException.class).until(lease::keepAlive, any -> true))
+                assertThat(Await.every(100)
+                                .ignoreExceptionsInstanceOf(IOException.class)
+                                .until(lease::keepAlive, any -> true))
                         .isTrue();
             }
         }

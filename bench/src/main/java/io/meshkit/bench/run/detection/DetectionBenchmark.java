@@ -79,8 +79,10 @@ public final class DetectionBenchmark {
 
         progress.print("%s: starting the servers", system);
         discovery.start();
-        try (NodeGroup group = new NodeGroup(
-                trials.stream().flatMap(trial -> trial.processes().stream()).distinct().toList())) {
+        try (NodeGroup group = new NodeGroup(trials.stream()
+                .flatMap(trial -> trial.processes().stream())
+                .distinct()
+                .toList())) {
             progress.print("%s: starting %d instances and their agents", system, trials.size());
             group.start();
             for (Trial trial : trials) {
@@ -115,7 +117,8 @@ public final class DetectionBenchmark {
             }
             return measurements;
         } catch (ExecutionException e) {
-            throw new IOException(system + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+            throw new IOException(
+                    system + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
         } finally {
             concurrent.shutdownNow();
             sequential.shutdownNow();
@@ -154,7 +157,10 @@ public final class DetectionBenchmark {
         requireCallable(id);
         long startNanos = System.nanoTime();
         fault.inject(trial.service(), trial.agent());
-        if (!Poller.await(timeout.toMillis(), POLL_INTERVAL_MS, () -> !discovery.callableIds().contains(id))) {
+        if (!Poller.await(
+                timeout.toMillis(),
+                POLL_INTERVAL_MS,
+                () -> !discovery.callableIds().contains(id))) {
             throw new IOException("the caller still uses " + id + " after " + timeout.toSeconds() + " s");
         }
         double seconds = (System.nanoTime() - startNanos) / 1e9;

@@ -22,6 +22,7 @@ public record DetectionResult(
         String samples = seconds.stream()
                 .map(sample -> String.format(Locale.ROOT, "%.1f", sample))
                 .collect(Collectors.joining(" "));
-        return String.format(Locale.ROOT, "%-8s %-12s %8.1f %7.1f  %s", system, fault, medianSeconds, maxSeconds, samples);
+        return String.format(
+                Locale.ROOT, "%-8s %-12s %8.1f %7.1f  %s", system, fault, medianSeconds, maxSeconds, samples);
     }
 }

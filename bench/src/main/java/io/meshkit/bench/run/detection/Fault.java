@@ -43,17 +43,16 @@ public enum Fault {
 
     /** Injects the fault. An agent goes first, so that it cannot report the death of its service. */
     void inject(HttpService service, SupervisedProcess agent) throws IOException, InterruptedException {
-        boolean injected =
-                switch (this) {
-                    case KILLED -> service.process().kill();
-                    case FROZEN -> service.process().pause();
-                    case FAILING -> {
-                        Files.createFile(service.failureFile());
-                        yield service.process().isRunning();
-                    }
-                    case HOST_KILLED -> agent.kill() && service.process().kill();
-                    case HOST_FROZEN -> agent.pause() && service.process().pause();
-                };
+        boolean injected = switch (this) {
+            case KILLED -> service.process().kill();
+            case FROZEN -> service.process().pause();
+            case FAILING -> {
+                Files.createFile(service.failureFile());
+                yield service.process().isRunning();
+            }
+            case HOST_KILLED -> agent.kill() && service.process().kill();
+            case HOST_FROZEN -> agent.pause() && service.process().pause();
+        };
         if (!injected) {
             throw new IOException(service.id() + " or its agent had exited before the fault");
         }

@@ -15,15 +15,13 @@ import org.jspecify.annotations.Nullable;
  * times, kernel counters, and the trickle (low-rate puts) and fleet (many simulated instances) workloads if they ran.
  */
 public final class TextReport {
-    private static final String HEADER =
-            "system                 work              outstanding"
-                    + "       ops/s    p50 ms    p95 ms    p99 ms  p99.9 ms  server"
-                    + " µs/op  client µs/op  others  retries  errors";
+    private static final String HEADER = "system                 work              outstanding"
+            + "       ops/s    p50 ms    p95 ms    p99 ms  p99.9 ms  server"
+            + " µs/op  client µs/op  others  retries  errors";
 
-    private static final String COUNTS_HEADER =
-            "system                 work              outstanding"
-                    + "  read+write calls/op  context switches/op  written bytes/op"
-                    + "  machine's packets/op";
+    private static final String COUNTS_HEADER = "system                 work              outstanding"
+            + "  read+write calls/op  context switches/op  written bytes/op"
+            + "  machine's packets/op";
 
     private TextReport() {}
 

@@ -15,7 +15,10 @@ public record KernelCounts(long ioCalls, long contextSwitches, long writtenBytes
 
     public KernelCounts plus(KernelCounts other) {
         return new KernelCounts(
-                ioCalls + other.ioCalls, contextSwitches + other.contextSwitches, writtenBytes + other.writtenBytes, packets + other.packets);
+                ioCalls + other.ioCalls,
+                contextSwitches + other.contextSwitches,
+                writtenBytes + other.writtenBytes,
+                packets + other.packets);
     }
 
     /** Returns the differences, clamped to zero because a thread's or process's counts disappear when it exits. */

@@ -74,7 +74,8 @@ public final class ProcFiles {
         // Counts read and write system calls (syscr, syscw) and the bytes passed to writes (wchar). The field
         // write_bytes would overstate them: it counts a whole page-cache block of up to 2 MiB for each small append to
         // a log.
-        return new KernelCounts(parseField(io, "syscr") + parseField(io, "syscw"), switches, parseField(io, "wchar"), 0);
+        return new KernelCounts(
+                parseField(io, "syscr") + parseField(io, "syscw"), switches, parseField(io, "wchar"), 0);
     }
 
     /** Returns the TCP segments and UDP datagrams sent in this network namespace. Linux has no count per process. */
