@@ -1,6 +1,7 @@
 package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,9 +115,7 @@ class CheckoutLauncherTest {
 
     @Test
     void quorumUp_endsWhileTheCachesAreStillBeingMade() throws Exception {
-        Path pipe = checkout.resolve("pipe");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
-                .isZero();
+        Path pipe = createPipe();
         // The training blocks until this test reads the pipe.
         script("jdk/bin/java", "case $* in *'quorum train'*) echo trained >pipe ;; *) echo ready ;; esac");
 
@@ -128,11 +127,32 @@ class CheckoutLauncherTest {
     }
 
     @Test
+    void backgroundTraining_hasTheLowestShareOfTheCpu_andLeavesTheCallersShare() throws Exception {
+        Path autogroup = Path.of("/proc/self/autogroup");
+        assumeTrue(Files.isWritable(autogroup), "needs a Linux kernel that schedules by session");
+        String ownGroup = Files.readString(autogroup);
+        Path pipe = createPipe();
+        script("jdk/bin/java", "case $* in *'quorum train'*) cat " + autogroup + " >pipe ;; esac");
+
+        launch("quorum", "up");
+
+        assertThat(Files.readAllLines(pipe)).singleElement().asString().endsWith(" nice 19");
+        assertThat(autogroup).hasContent(ownGroup);
+    }
+
+    @Test
     void quorumUp_thatFails_keepsItsExitCodeAndMakesNoCaches() throws Exception {
         script("jdk/bin/java", "exit 6");
 
         assertThat(launch("quorum", "up").exitCode()).isEqualTo(6);
         assertThat(checkout.resolve("cli/target/dist/aot")).doesNotExist();
+    }
+
+    private Path createPipe() throws Exception {
+        Path pipe = checkout.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        return pipe;
     }
 
     private Outcome launch(String... arguments) throws Exception {

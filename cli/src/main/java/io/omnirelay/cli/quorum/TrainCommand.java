@@ -98,7 +98,7 @@ final class TrainCommand implements Callable<Integer> {
         CommandLineJar.build(cliCache.sources().library(), Installation.commandLineJar(cliCache));
         NativeLibraries.unpack(serverCache.sources().library(), cliCache.nativeLibraries());
         Path workDirectory = Files.createTempDirectory("omnirelay-train");
-        // The nodes run in their own POSIX sessions, so a signal that ends this process would leave them running.
+        // A signal that ends only this process would leave the nodes running.
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly),

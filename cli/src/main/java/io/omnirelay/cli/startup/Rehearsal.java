@@ -2,9 +2,8 @@ package io.omnirelay.cli.startup;
 
 import io.omnirelay.cli.Main;
 import io.omnirelay.cli.output.Streams;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The main class of the training run for the CLI's ahead-of-time (AOT) cache. It runs the most common commands against
@@ -17,7 +16,9 @@ public final class Rehearsal {
             "mesh clusters list",
             "mesh shards get training shard-1",
             "mesh peers cordon nobody",
-            "quorum status");
+            "quorum status",
+            "mesh lock training -- /bin/sh -c :",
+            "mesh run --id training --role training --endpoint http=127.0.0.1:1 -- /bin/sh -c :");
 
     private Rehearsal() {}
 
@@ -25,13 +26,15 @@ public final class Rehearsal {
     public static void main(String[] options) {
         Streams streams = Streams.ofProcess();
         for (String command : COMMANDS) {
-            String[] args = Stream.concat(Arrays.stream(command.split(" ")), Arrays.stream(options))
-                    .toArray(String[]::new);
+            List<String> args = new ArrayList<>(List.of(command.split(" ")));
+            args.addAll(args.contains("--") ? args.indexOf("--") : args.size(), List.of(options));
             // Cordoning the peer "nobody" fails on purpose, so that the error path is recorded too.
             //
             // HeadStart preloads the networking classes in the background, as in a normal run.
             int unused = Main.run(
-                    args, streams, HeadStart.start(Arrays.asList(args), () -> Main.silenceLibraryLogs(streams)));
+                    args.toArray(String[]::new),
+                    streams,
+                    HeadStart.start(args, () -> Main.silenceLibraryLogs(streams)));
         }
         streams.flush();
         Runtime.getRuntime().halt(0);

@@ -123,19 +123,26 @@ public final class NodeProcess {
      * @return its handle; the node may not be ready yet
      */
     Process start(Installation installation, Map<String, String> environment) throws IOException {
-        return start(installation, List.of(), environment);
+        // macOS has no setsid, so the node stays in this process group, and must ignore the terminal's Ctrl-C.
+        List<String> wrapper = Files.isExecutable(Path.of("/usr/bin/setsid"))
+                ? List.of("/usr/bin/setsid")
+                : List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "sh");
+        return start(wrapper, installation, List.of(), environment);
     }
 
-    /** Starts the process with extra JVM flags. */
+    /**
+     * Starts a temporary node with extra JVM flags. It stays in this process's session, because Linux would give a new
+     * session a full share of the CPU, whatever the priority of this process.
+     */
     public Process start(Installation installation, List<String> extraFlags, Map<String, String> environment)
             throws IOException {
-        List<String> command = new ArrayList<>();
-        if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
-            command.add("/usr/bin/setsid");
-        } else {
-            // macOS has no setsid, so the node stays in this process group, and must ignore the terminal's Ctrl-C.
-            command.addAll(List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "sh"));
-        }
+        return start(List.of(), installation, extraFlags, environment);
+    }
+
+    private Process start(
+            List<String> wrapper, Installation installation, List<String> extraFlags, Map<String, String> environment)
+            throws IOException {
+        List<String> command = new ArrayList<>(wrapper);
         List<String> flags = new ArrayList<>(NodeFlags.build(installation
                 .aotCache(Installation.SERVER)
                 .map(cache -> cache.flags(environment))

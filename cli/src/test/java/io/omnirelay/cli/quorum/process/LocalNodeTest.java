@@ -1,6 +1,7 @@
 package io.omnirelay.cli.quorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.meshkit.testing.Await;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -114,6 +115,19 @@ class LocalNodeTest {
                         Map.of());
         assertThat(process.waitFor()).isZero();
         assertThat(arguments).content().contains("\n-XX:AOTConfiguration=/my folder/a\n");
+    }
+
+    @Test
+    void temporaryNode_staysInTheSchedulingGroupOfItsParent() throws Exception {
+        Path autogroup = Path.of("/proc/self/autogroup");
+        assumeTrue(Files.exists(autogroup), "needs a Linux kernel that schedules by session");
+        Path group = directory.resolve("group");
+
+        Process process =
+                node.process().start(javaThatRuns("cat " + autogroup + " > '" + group + "'"), List.of(), Map.of());
+
+        assertThat(process.waitFor()).isZero();
+        assertThat(group).hasContent(Files.readString(autogroup));
     }
 
     /** Of another user, or in a container: what it has locked is all that can be seen of it. */
