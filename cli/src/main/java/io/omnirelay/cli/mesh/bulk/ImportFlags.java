@@ -43,8 +43,8 @@ final class ImportFlags {
     @Option(
             names = "--concurrency",
             paramLabel = "N",
-            description = "Number of records in flight, 1–1024. Default: ${DEFAULT-VALUE}.")
-    int concurrency = 32;
+            description = "Most records in flight, 1–1024. Default: ${DEFAULT-VALUE}.")
+    int concurrency = 256;
 
     @Option(
             names = "--import-id",

@@ -37,6 +37,9 @@ public final class ImportRun {
     private static final Set<ErrorCode> UNAVAILABLE_CODES = EnumSet.of(
             ErrorCode.NO_LEADER, ErrorCode.NO_QUORUM, ErrorCode.LEADERSHIP_LOST, ErrorCode.DEADLINE_EXCEEDED);
 
+    /** Fewer records are in flight if they are large, so that none times out while it waits for the others. */
+    private static final int IN_FLIGHT_BYTES = 2 << 20;
+
     private final Importer importer;
     private final int concurrency;
     private final ImportSummary summary;
@@ -119,8 +122,7 @@ public final class ImportRun {
             }
             currentKind = kind;
         }
-        // Send clusters one at a time, because they may depend on one another. The file lists them in dependency order.
-        awaitInFlightBelow(kind == RecordAdapters.CLUSTER ? 1 : concurrency);
+        awaitInFlightBelow(inFlightLimit(record, concurrency));
         if (endedEarly()) {
             return false;
         }
@@ -133,6 +135,14 @@ public final class ImportRun {
         }
         inFlight.add(new PendingWrite(kind, record, send(kind, record), null));
         return true;
+    }
+
+    /** Returns how many records may be in flight, including this one. */
+    static int inFlightLimit(Message record, int concurrency) {
+        // Clusters may depend on one another. The file lists them in dependency order.
+        return record instanceof Cluster
+                ? 1
+                : Math.clamp(IN_FLIGHT_BYTES / (record.getSerializedSize() + 1), 1, concurrency);
     }
 
     private CompletableFuture<WriteResult> send(RecordAdapter kind, Message record) {
