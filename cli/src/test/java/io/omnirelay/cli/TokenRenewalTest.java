@@ -2,6 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.ClientObserver;
 import io.meshkit.client.MeshKitClient;
@@ -60,12 +61,52 @@ class TokenRenewalTest extends GrantedCredentials {
         Path source = Files.writeString(state.resolve("cron.txt"), "hello");
         admin.ok("mesh", "config", "put", "cron", "-f", source.toString());
         grant("cron", "--as reader --config cron --for 1h");
+
+        assertRenews("cron", "mesh", "config", "sync", "cron", "--once", "--out", "" + state.resolve("cron.out"));
+    }
+
+    @Test
+    void backupSave_renewsATokenThatIsDue() {
+        grant("backup", "--as reader --for 1h");
+
+        assertRenews("backup", "mesh", "backup", "save", "" + state.resolve("hourly.backup"));
+    }
+
+    @Test
+    void shortJobUnderALock_renewsATokenThatIsDue() {
+        grant("job", "--lock job --for 1h");
+
+        assertRenews("job", "mesh", "lock", "job", "--", "true");
+    }
+
+    @Test
+    void grant_byATeam_saysThatItNeedsAnAdministrator() {
+        grant("cart", "--as service --role cart");
+
+        Cli.Result result = as("cart")
+                .run(
+                        "mesh",
+                        "access",
+                        "grant",
+                        "other",
+                        "--as",
+                        "service",
+                        "--role",
+                        "cart",
+                        "--context-out",
+                        "" + state.resolve("other"));
+
+        assertThat(result.exitCode()).isEqualTo(ErrorCode.PRECONDITION_FAILED.exitCode());
+        assertThat(result.err()).contains("administrator's credential").doesNotContain("Upgrade");
+    }
+
+    private void assertRenews(String principal, String... command) {
         // With this period, the hour that is left makes the renewal due.
-        admin.ok("mesh", "access", "tokens", "make-renewable", token("cron").getId(), "--ttl", "30d");
+        admin.ok("mesh", "access", "tokens", "make-renewable", token(principal).getId(), "--ttl", "30d");
 
-        as("cron").ok("mesh", "config", "sync", "cron", "--once", "--out", "" + state.resolve("cron.out"));
+        as(principal).ok(command);
 
-        assertThat(Instant.ofEpochSecond(token("cron").getExpiresAt().getSeconds()))
+        assertThat(Instant.ofEpochSecond(token(principal).getExpiresAt().getSeconds()))
                 .isAfter(Instant.now().plus(Duration.ofDays(29)));
     }
 

@@ -13,6 +13,7 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.TransactRequest;
+import java.util.Optional;
 
 /**
  * Checks the quorum's feature level before a command uses a newer feature. The level rises when an upgrade is
@@ -119,27 +120,33 @@ public final class QuorumLevel {
     }
 
     private static void require(Session session, int level, String optionName) {
-        if (isBelow(session, level, true)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    optionName + " needs feature level " + level
-                            + ", and permission to read the quorum's status to check the level",
-                    FINALIZE_HINT);
+        String requirement = optionName + " needs feature level " + level;
+        int currentLevel = currentLevel(session)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        requirement + ", and this credential may not read the quorum's status to check the level",
+                        "Run the command with an administrator's credential."));
+        if (currentLevel < level) {
+            throw RegistryException.of(ErrorCode.PRECONDITION_FAILED, requirement, FINALIZE_HINT);
         }
     }
 
     private static boolean isBelow(Session session, int level, boolean resultIfForbidden) {
+        return currentLevel(session).map(current -> current < level).orElse(resultIfForbidden);
+    }
+
+    /** Returns the quorum's feature level, or empty if the caller lacks permission to read it. */
+    private static Optional<Integer> currentLevel(Session session) {
         try {
-            return session.client()
-                            .call(
-                                    QuorumServiceGrpc.getGetQuorumStatusMethod(),
-                                    GetQuorumStatusRequest.getDefaultInstance(),
-                                    session.settings())
-                            .getFeatureLevel()
-                    < level;
+            return Optional.of(session.client()
+                    .call(
+                            QuorumServiceGrpc.getGetQuorumStatusMethod(),
+                            GetQuorumStatusRequest.getDefaultInstance(),
+                            session.settings())
+                    .getFeatureLevel());
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.FORBIDDEN) {
-                return resultIfForbidden;
+                return Optional.empty();
             }
             throw e;
         }

@@ -7,6 +7,7 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.OptionValues;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.TokenRenewal;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.backup.BackupSaver;
 import io.omnirelay.cli.output.FileErrors;
@@ -122,7 +123,8 @@ public final class BackupCommand {
             throw OptionValues.invalid(
                     "FILE|DIR", "-", "a file, or redirect standard output to a pipe or a file; a backup is binary");
         }
-        try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)) {
+        try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT);
+                TokenRenewal _ = new TokenRenewal(session.client())) {
             BackupSaver saver = new BackupSaver(session, mesh.streams(), bytesPerSecond);
             // Standard output must contain only the backup, so no summary is printed.
             if (isStandardOutput || (target.equals(Path.of("/dev/stdout")) && !streams.outTerminal())) {

@@ -5,6 +5,7 @@ import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.OptionValues;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.TokenRenewal;
 import io.omnirelay.cli.ops.config.ConfigSync;
 import io.omnirelay.cli.ops.config.SyncedFile;
 import io.omnirelay.cli.ops.supervise.Signals;
@@ -38,8 +39,6 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions({"--output", "--json"})
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class SyncCommand implements Callable<Integer> {
-    private static final Duration CREDENTIAL_RENEWAL_TIMEOUT = Duration.ofSeconds(10);
-
     @ParentCommand
     ConfigCommand config;
 
@@ -107,16 +106,14 @@ public final class SyncCommand implements Callable<Integer> {
                 outputFile, new SyncedFile.Commands(checkCommand, reloadCommand, commandTimeout), inPlace, streams);
         try (Session session = config.mesh.session()) {
             if (once) {
-                // Check now whether the credential needs renewal: a short run would exit before the client's periodic
-                // check.
-                session.client().credential().checkNow();
-                // A null revision reads the current version.
-                ConfigDocument document = new Documents(config.mesh, session).read(name, null);
-                boolean isWritten = file.write(document);
-                if (!file.reloadIfDue(document) && !isWritten) {
-                    file.report(document, "unchanged");
+                try (TokenRenewal _ = new TokenRenewal(session.client())) {
+                    // A null revision reads the current version.
+                    ConfigDocument document = new Documents(config.mesh, session).read(name, null);
+                    boolean isWritten = file.write(document);
+                    if (!file.reloadIfDue(document) && !isWritten) {
+                        file.report(document, "unchanged");
+                    }
                 }
-                session.client().credential().awaitFirstCheck(CREDENTIAL_RENEWAL_TIMEOUT);
                 return 0;
             }
             ConfigSync sync = new ConfigSync(name, file, streams);

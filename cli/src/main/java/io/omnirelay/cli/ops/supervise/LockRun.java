@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.LeadershipHandle;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.CampaignRequest;
+import io.omnirelay.cli.common.TokenRenewal;
 import io.omnirelay.cli.ops.process.Launch;
 import io.omnirelay.cli.ops.process.ProcessTree;
 import java.net.InetAddress;
@@ -80,15 +81,15 @@ public final class LockRun implements WrappedRun {
     @Override
     public int run(List<String> command) throws InterruptedException {
         ProcessTree.requireProgram(command);
-        // Renew the client's access token now if it is due: a short job may always end before the periodic renewal.
-        client.credential().checkNow();
-        for (boolean isFirstAttempt = true; stopSignal == null; isFirstAttempt = false) {
-            try (LeadershipHandle handle = campaign(isFirstAttempt)) {
-                if (handle != null && awaitElection(handle)) {
-                    return runWhileHolding(handle, command);
+        try (TokenRenewal _ = new TokenRenewal(client)) {
+            for (boolean isFirstAttempt = true; stopSignal == null; isFirstAttempt = false) {
+                try (LeadershipHandle handle = campaign(isFirstAttempt)) {
+                    if (handle != null && awaitElection(handle)) {
+                        return runWhileHolding(handle, command);
+                    }
                 }
+                pause(RETRY_MS);
             }
-            pause(RETRY_MS);
         }
         interrupted = stopSignal.equals("INT");
         return Signals.exitCode(stopSignal);
