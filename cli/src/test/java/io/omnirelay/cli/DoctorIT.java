@@ -95,6 +95,20 @@ class DoctorIT {
         assertThat(found(remote, "lag")).containsExactly("well node-1");
         assertThat(found(remote, "disk-speed")).containsExactly("unknown node-1");
 
+        // An administrator's directory has the files of a node that runs from another directory on this machine.
+        Path copy = directory.resolve("copy");
+        Files.createDirectories(copy.resolve("node-1"));
+        for (String name : List.of("client.yaml", "admin.token", "access.yaml", "node-1/server.yaml")) {
+            Files.copy(directory.resolve("quorum").resolve(name), copy.resolve(name));
+        }
+        for (String name : List.of("tls", "node-1/tls")) {
+            Files.createSymbolicLink(
+                    copy.resolve(name), directory.resolve("quorum").resolve(name));
+        }
+        Cli.Result fromCopy = run("doctor", "--json", "--context", copy.toString());
+        assertThat(found(fromCopy, "settings")).containsExactly("well node-1");
+        assertThat(found(fromCopy, "ports")).isEmpty();
+
         run("quorum", "down");
         try (ServerSocket other = new ServerSocket(BASE_PORT + 2, 1, InetAddress.getByName("127.0.0.1"))) {
             Cli.Result down = run("doctor", "--json");

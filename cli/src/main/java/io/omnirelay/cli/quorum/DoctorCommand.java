@@ -87,6 +87,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private final Streams streams;
     private final List<Finding> findings = new ArrayList<>();
     private List<Endpoint> endpoints = List.of();
+    private List<String> respondingNodes = List.of();
 
     public DoctorCommand(Streams streams) {
         this.streams = streams;
@@ -117,6 +118,8 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         LocalChecks localChecks = new LocalChecks(layout, streams.environment());
         findings.addAll(localChecks.check(endpoints));
+        // A member that runs from a copy of its files is not found as a process, but it is the one that has its ports.
+        findings.removeIf(finding -> finding.check() == Check.PORTS && respondingNodes.contains(finding.subject()));
         // If several nodes run on this machine, drop their passing (WELL) disk findings, because the local checks
         // report on the same disk in more detail.
         findings.removeIf(finding -> finding.check() == Check.DISK_ROOM
@@ -144,6 +147,10 @@ public final class DoctorCommand implements Callable<Integer> {
                                     .filter(nodeStatus -> !nodeStatus.isConfigured())
                                     .flatMap(nodeStatus -> view.member(nodeStatus.node()).stream())
                                     .map(Addresses::endpointOf))
+                    .toList();
+            respondingNodes = view.nodes().stream()
+                    .filter(nodeStatus -> nodeStatus.error() == null)
+                    .map(NodeStatus::node)
                     .toList();
             long readyCount = view.nodes().stream().filter(NodeStatus::ready).count();
             String observation = readyCount + " of " + view.nodes().size() + " members are ready, "

@@ -439,8 +439,8 @@ final class RecoverCommand implements Callable<Integer> {
                     .out()
                     .println("Start " + String.join(", ", manuallyStartedNodes) + ": on this machine with "
                             + quorum.upCommandText(layout)
-                            + "; on another, after replacing tls/ca.pem, tls/raft-ca.pem and the node's whole"
-                            + " directory there, including data/, with the new ones.");
+                            + "; on another, after copying access.yaml, tls/ca.pem, tls/raft-ca.pem and the node's whole"
+                            + " directory, including data/, over the files there.");
             return 0;
         }
         quorum.dataDirectory = layout.directory();
