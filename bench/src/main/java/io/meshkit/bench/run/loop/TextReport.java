@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * times, kernel counters, and the trickle (low-rate puts) and fleet (many simulated instances) workloads if they ran.
  */
 public final class TextReport {
-    private static final String HEADER = "system                 work              outstanding"
+    private static final String HEADER = "system                       work              outstanding"
             + "       ops/s    p50 ms    p95 ms    p99 ms  p99.9 ms  server"
             + " µs/op  client µs/op  others  retries  errors";
 
-    private static final String COUNTS_HEADER = "system                 work              outstanding"
+    private static final String COUNTS_HEADER = "system                       work              outstanding"
             + "  read+write calls/op  context switches/op  written bytes/op"
             + "  machine's packets/op";
 
@@ -34,7 +34,7 @@ public final class TextReport {
         for (Summary summary : results.summaries()) {
             lines.add(String.format(
                             Locale.ROOT,
-                            "%-22s %-17s %11d %11.0f %9.2f %9.2f %9.2f %9.2f  %12s  %12s %7.2f %8d  %s",
+                            "%-28s %-17s %11d %11.0f %9.2f %9.2f %9.2f %9.2f  %12s  %12s %7.2f %8d  %s",
                             summary.system(),
                             summary.cell().workload().label(),
                             summary.cell().outstanding(),
@@ -53,7 +53,7 @@ public final class TextReport {
         results.recoveryTimesMs()
                 .forEach((key, timesMs) -> lines.add(String.format(
                         Locale.ROOT,
-                        "%-22s %-17s median %,.0f ms of %s",
+                        "%-28s %-17s median %,.0f ms of %s",
                         key.system(),
                         key.workload().label(),
                         Median.of(timesMs),
@@ -113,7 +113,7 @@ public final class TextReport {
             if (operations > 0 && !counts.equals(KernelCounts.NONE)) {
                 lines.add(String.format(
                         Locale.ROOT,
-                        "%-22s %-17s %11d %20.2f %20.2f %17.0f %21.2f",
+                        "%-28s %-17s %11d %20.2f %20.2f %17.0f %21.2f",
                         summary.system(),
                         summary.cell().workload().label(),
                         summary.cell().outstanding(),
