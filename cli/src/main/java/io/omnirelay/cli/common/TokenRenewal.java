@@ -9,21 +9,22 @@ import java.time.Duration;
  * they may always end before the client's own first check.
  */
 public final class TokenRenewal implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
     private final CredentialMonitor credential;
+    private final Duration timeout;
+    private final long startNanos = System.nanoTime();
 
     /** Starts the renewal in the background. */
     public TokenRenewal(MeshKitClient client) {
         credential = client.credential();
+        timeout = client.settings().deadline();
         credential.checkNow();
     }
 
-    /** Waits for the renewal, which closing the client would cancel. */
+    /** Waits for the renewal, which closing the client would cancel, for what remains of the client's timeout. */
     @Override
     public void close() {
         try {
-            credential.awaitFirstCheck(TIMEOUT);
+            credential.awaitFirstCheck(timeout.minusNanos(System.nanoTime() - startNanos));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
