@@ -23,6 +23,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -121,6 +122,11 @@ class StaleAotCacheTest {
         assertThat(start(start, Map.of())).isEqualTo(new Outcome("one two", false));
     }
 
+    @Test
+    void launcher_withOptionsThatExcludeACache_usesNone() throws Exception {
+        assertThat(start(Start.LAUNCHER, Map.of(OPTIONS, "-Xshare:off"))).isEqualTo(new Outcome("one one", false));
+    }
+
     /** As an unpacked archive, whose files are older than the cache. */
     @ParameterizedTest
     @EnumSource
@@ -152,7 +158,7 @@ class StaleAotCacheTest {
         Path log = directory.resolve("classes.log");
         Map<String, String> environment = new TreeMap<>(more);
         environment.put("OMNIRELAY_JAVA_HOME", System.getProperty("java.home"));
-        environment.put(OPTIONS, "-Xlog:class+load:file=" + log);
+        environment.put(OPTIONS, more.getOrDefault(OPTIONS, "") + " -Xlog:class+load:file=" + log);
         List<String> command = switch (start) {
             case LAUNCHER -> List.of("/bin/sh", home.resolve("bin/omnirelay").toString());
             case JAVA -> {
