@@ -74,8 +74,11 @@ public final class DetectionCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         OptionValues options = new OptionValues(spec);
         List<Fault> selection = options.parseAll("--faults", faults, Fault::fromLabel);
-        if (!SYSTEMS.containsAll(systems)) {
-            throw options.invalidOption("--systems", "only meshkit and consul are measured here");
+        if (selection.isEmpty()) {
+            throw options.invalidOption("--faults", "name at least one fault");
+        }
+        if (systems.isEmpty() || !SYSTEMS.containsAll(systems)) {
+            throw options.invalidOption("--systems", "name meshkit, consul or both");
         }
         options.requireRange("--samples", samples, DetectionBenchmark.SAMPLES_MAX);
         options.requireRange("--base-port", basePort, 65_000);

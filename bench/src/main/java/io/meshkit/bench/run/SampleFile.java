@@ -16,6 +16,9 @@ record SampleFile(Path path) {
 
     /** Returns the sample file of that name in the directory, and creates the directory if necessary. */
     static SampleFile inDirectory(Path directory, String name) throws IOException {
+        if (Files.isRegularFile(directory)) {
+            throw new IOException(directory + " is a file; --out needs a directory");
+        }
         return new SampleFile(Files.createDirectories(directory).resolve(name));
     }
 

@@ -82,7 +82,14 @@ class OptionErrorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--systems, etcd", "--faults, slow", "--samples, 11", "--consul-interval, 0s"})
+    @CsvSource({
+        "--systems, etcd",
+        "--systems, ','",
+        "--faults, ','",
+        "--faults, slow",
+        "--samples, 11",
+        "--consul-interval, 0s"
+    })
     void detection(String option, String value) {
         assertThat(refusal(new DetectionCommand(), option, value)).contains(option + ": ");
     }
