@@ -5,7 +5,9 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.ListQuorumMembersRequest;
+import io.meshkit.v1.ListRegionsRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.ReplicationServiceGrpc;
 import io.omnirelay.cli.common.CurrentMembers;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.members.Addresses;
@@ -50,6 +52,9 @@ final class EndpointRefresh {
      */
     static List<Endpoint> fetchMembers(Session session) {
         List<Endpoint> members = CurrentMembers.fetch(session.client());
+        if (members.isEmpty()) {
+            members = fetchWithRetries(session);
+        }
         if (!members.isEmpty()) {
             return members;
         }
@@ -59,5 +64,19 @@ final class EndpointRefresh {
                 .stream()
                 .map(Addresses::endpointOf)
                 .toList();
+    }
+
+    /** Gives slow members the command's whole timeout. Returns an empty list if they do not support the call. */
+    private static List<Endpoint> fetchWithRetries(Session session) {
+        try {
+            return CurrentMembers.endpoints(
+                    session.call(ReplicationServiceGrpc.getListRegionsMethod(), ListRegionsRequest.getDefaultInstance())
+                            .getMembersList());
+        } catch (RegistryException e) {
+            if (e.code().retryable()) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 }
