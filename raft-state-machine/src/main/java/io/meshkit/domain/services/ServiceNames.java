@@ -58,6 +58,6 @@ public final class ServiceNames {
         return Errors.of(
                 ErrorCode.NOT_FOUND,
                 "no service and no role is called " + Check.quote(name),
-                "omnirelay mesh services status lists them");
+                "check the name, or register an instance; an administrator can list them with omnirelay mesh services status");
     }
 }

@@ -207,7 +207,8 @@ public final class MemberChanges {
                     ErrorCode.PRECONDITION_FAILED,
                     joiningMember.id() + " does not answer at "
                             + joiningMember.addresses().node(),
-                    "start it with node.initial-state: join and a certificate of this quorum's Raft CA that names it");
+                    "repeat this if it is still starting; otherwise start it with node.initial-state: join and a"
+                            + " certificate of this quorum's Raft CA that names it");
         }
         int supportedLevel = FeatureLevel.ofMember(response.getFeatureLevelMax());
         int level = replica.featureLevel();
