@@ -1,6 +1,6 @@
 package io.meshkit.bench.systems;
 
-import com.google.gson.JsonParser;
+import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +73,7 @@ final class ConsulDriver implements Driver {
     }
 
     private static String leaderOf(String configuration) {
-        return JsonParser.parseString(configuration).getAsJsonObject().getAsJsonArray("Servers").asList().stream()
+        return JsonTrees.parse(configuration).getAsJsonObject().getAsJsonArray("Servers").asList().stream()
                 .map(server -> server.getAsJsonObject())
                 .filter(server -> server.get("Leader").getAsBoolean())
                 .map(server -> server.get("Node").getAsString())

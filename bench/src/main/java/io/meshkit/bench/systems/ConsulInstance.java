@@ -1,6 +1,6 @@
 package io.meshkit.bench.systems;
 
-import com.google.gson.JsonParser;
+import io.omnirelay.transport.internal.formats.JsonTrees;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class ConsulInstance implements Instance {
                 .with("TTL", TTL.toSeconds() + "s")
                 .with("Checks", List.of())
                 .with("NodeChecks", List.of());
-        String sessionId = JsonParser.parseString(calls.call("PUT", "/v1/session/create", JsonWriter.compact(session)))
+        String sessionId = JsonTrees.parse(calls.call("PUT", "/v1/session/create", JsonWriter.compact(session)))
                 .getAsJsonObject()
                 .get("ID")
                 .getAsString();
