@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import io.meshkit.client.CallSettings;
-import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.raft.AppliedRow;
@@ -35,7 +32,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -205,13 +201,7 @@ class DamageChecksIT {
     }
 
     private static MeshKitClient client(TestQuorum quorum) {
-        MeshKitClientBuilder builder = MeshKitClient.builder();
-        for (QuorumFiles.Member member : quorum.files().members()) {
-            builder.endpoint(new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()));
-        }
-        return builder.ca(quorum.member(DAMAGED).directory().resolve("tls/server-ca.pem"))
-                .settings(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)))
-                .bearerToken(() -> QuorumFiles.ADMIN_TOKEN)
+        return quorum.clientBuilder(QuorumFiles.ADMIN_TOKEN)
                 .followPrimary(false)
                 .build();
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
-import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.RetryPolicy;
 import io.meshkit.client.TransportMode;
@@ -47,12 +46,7 @@ class FrozenNodeIT {
     Path directory;
 
     private static MeshKitClient client(TestQuorum quorum, TransportMode transport) {
-        return MeshKitClient.builder()
-                .endpoints(quorum.files().members().stream()
-                        .map(member -> new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()))
-                        .toList())
-                .ca(quorum.member(FROZEN).directory().resolve("tls/server-ca.pem"))
-                .bearerToken(() -> ADMIN_TOKEN)
+        return quorum.clientBuilder(ADMIN_TOKEN)
                 .retryPolicy(new RetryPolicy(Duration.ofMillis(20), Duration.ofSeconds(1), NEVER))
                 .settings(CallSettings.DEFAULT.withDeadline(NEVER))
                 .transport(transport)

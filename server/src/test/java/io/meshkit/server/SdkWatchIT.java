@@ -3,7 +3,6 @@ package io.meshkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.Endpoint;
 import io.meshkit.client.Informer;
 import io.meshkit.client.LeadershipHandle;
 import io.meshkit.client.MeshKitClient;
@@ -25,7 +24,6 @@ import io.meshkit.v1.WatchPeersRequest;
 import io.meshkit.v1.WatchRequest;
 import io.meshkit.v1.WatchResponse;
 import io.meshkit.v1.WatchStart;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,15 +69,8 @@ class SdkWatchIT {
     static void start() throws Exception {
         quorum = TestQuorum.ofProcesses(directory, 3, SETTINGS);
         mutators = new Mutators(quorum);
-        Path ca = Files.writeString(
-                directory.resolve("clients-ca.pem"), quorum.files().clientCaPem());
         for (TransportMode transport : List.of(TransportMode.GRPC, TransportMode.HTTP3)) {
-            MeshKitClient client = MeshKitClient.builder()
-                    .endpoints(quorum.files().members().stream()
-                            .map(member -> new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()))
-                            .toList())
-                    .ca(ca)
-                    .bearerToken(() -> QuorumFiles.ADMIN_TOKEN)
+            MeshKitClient client = quorum.clientBuilder(QuorumFiles.ADMIN_TOKEN)
                     .transport(transport)
                     .build();
             clients.add(client);

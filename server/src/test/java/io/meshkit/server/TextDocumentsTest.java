@@ -3,7 +3,6 @@ package io.meshkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meshkit.client.Endpoint;
 import io.meshkit.client.LiveConfig;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.process.QuorumFiles;
@@ -14,14 +13,11 @@ import io.meshkit.testing.Await;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.MutationOptions;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Text documents on a real node, through the SDK and REST. */
 class TextDocumentsTest {
@@ -33,16 +29,9 @@ class TextDocumentsTest {
     record Settings(int port) {}
 
     @BeforeAll
-    static void start(@SharedQuorum(nodes = 3) TestQuorum shared, @TempDir Path directory) throws Exception {
+    static void start(@SharedQuorum(nodes = 3) TestQuorum shared) {
         quorum = shared;
-        client = MeshKitClient.builder()
-                .endpoints(quorum.files().members().stream()
-                        .map(member -> new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()))
-                        .toList())
-                .ca(Files.writeString(
-                        directory.resolve("ca.pem"), quorum.files().clientCaPem()))
-                .bearerToken(() -> QuorumFiles.ADMIN_TOKEN)
-                .build();
+        client = quorum.clientBuilder(QuorumFiles.ADMIN_TOKEN).build();
     }
 
     @AfterAll

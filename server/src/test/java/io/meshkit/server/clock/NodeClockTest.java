@@ -8,8 +8,6 @@ import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.CallSettings;
-import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.server.process.QuorumFiles;
@@ -64,12 +62,7 @@ class NodeClockTest {
     }
 
     private MeshKitClient client(String token) {
-        QuorumFiles.Member member = quorum.member(NODE);
-        MeshKitClient client = MeshKitClient.builder()
-                .endpoint(new Endpoint(NODE, "127.0.0.1", member.https(), member.grpc()))
-                .ca(member.directory().resolve("tls/server-ca.pem"))
-                .bearerToken(() -> token)
-                .settings(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)))
+        MeshKitClient client = quorum.clientBuilder(token, List.of(NODE))
                 .transport(TransportMode.GRPC)
                 .build();
         clients.add(client);

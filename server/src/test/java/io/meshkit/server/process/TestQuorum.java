@@ -1,12 +1,21 @@
 package io.meshkit.server.process;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.server.InJvmNode;
 import io.meshkit.server.clock.AdjustableClock;
 import io.meshkit.v1.GetQuorumStatusRequest;
@@ -115,12 +124,37 @@ public final class TestQuorum implements AutoCloseable {
         return channels.get(node);
     }
 
-    /** The stub with the token and a deadline. */
+    /** Returns a builder of an SDK client for all nodes. */
+    public MeshKitClientBuilder clientBuilder(String token) {
+        return clientBuilder(token, nodes());
+    }
+
+    /** Returns a builder of an SDK client whose deadline outlasts an election or a slow disk on a busy machine. */
+    public MeshKitClientBuilder clientBuilder(String token, List<String> nodes) {
+        return MeshKitClient.builder()
+                .endpoints(nodes.stream()
+                        .map(this::member)
+                        .map(member -> new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()))
+                        .toList())
+                .ca(member(nodes.getFirst()).directory().resolve("tls/server-ca.pem"))
+                .settings(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)))
+                .bearerToken(() -> token);
+    }
+
+    /** Returns the stub with the token, and with a deadline for each call that has none. */
     public static <S extends AbstractStub<S>> S as(String token, S stub) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-        return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .withDeadlineAfter(20, TimeUnit.SECONDS);
+        return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers), new DeadlinePerCall());
+    }
+
+    /** A stub's own deadline is a point in time, which would limit all of its calls together. */
+    private static final class DeadlinePerCall implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return next.newCall(
+                    method, options.getDeadline() == null ? options.withDeadlineAfter(20, TimeUnit.SECONDS) : options);
+        }
     }
 
     /** A read, again while a busy machine elects another leader. */

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigReporter;
-import io.meshkit.client.Endpoint;
 import io.meshkit.client.LiveConfig;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.process.QuorumFiles;
@@ -27,29 +26,22 @@ import io.meshkit.v1.GetConfigStatusResponse;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.ReportConfigRequest;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Reports through the SDK and a follower, with credentials that may only get and watch some documents. */
 class ConfigReportsTest {
     private static TestQuorum quorum;
-    private static Path ca;
     private static MeshKitClient admin;
 
     record Settings(int port) {}
 
     @BeforeAll
-    static void start(@SharedQuorum(nodes = 3) TestQuorum shared, @TempDir Path directory)
-            throws IOException, InterruptedException {
+    static void start(@SharedQuorum(nodes = 3) TestQuorum shared) throws InterruptedException {
         quorum = shared;
-        ca = Files.writeString(directory.resolve("ca.pem"), quorum.files().clientCaPem());
         admin = client(quorum.leader(), QuorumFiles.ADMIN_TOKEN);
     }
 
@@ -59,12 +51,7 @@ class ConfigReportsTest {
     }
 
     private static MeshKitClient client(String node, String token) {
-        QuorumFiles.Member member = quorum.member(node);
-        return MeshKitClient.builder()
-                .endpoints(List.of(new Endpoint(node, "127.0.0.1", member.https(), member.grpc())))
-                .ca(ca)
-                .bearerToken(() -> token)
-                .build();
+        return quorum.clientBuilder(token, List.of(node)).build();
     }
 
     private static MeshKitClient team(String principal, String... documents) throws InterruptedException {

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
-import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.client.opentelemetry.OpenTelemetryObserver;
 import io.meshkit.process.Commands;
-import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.server.tracing.Collector.Received;
@@ -135,13 +133,8 @@ class TracingIT {
     @ParameterizedTest
     @EnumSource(names = {"GRPC", "HTTP3", "HTTP2"})
     void mutationAtAFollower_isTracedFromTheSdkToApply(TransportMode transport) throws Exception {
-        QuorumFiles.Member member = quorum.member(follower);
         Span work = work();
-        try (MeshKitClient client = MeshKitClient.builder()
-                .endpoints(List.of(new Endpoint(follower, "127.0.0.1", member.https(), member.grpc())))
-                .ca(Files.writeString(
-                        directory.resolve("clients-ca.pem"), quorum.files().clientCaPem()))
-                .bearerToken(() -> ADMIN_TOKEN)
+        try (MeshKitClient client = quorum.clientBuilder(ADMIN_TOKEN, List.of(follower))
                 .transport(transport)
                 .observer(new OpenTelemetryObserver(application))
                 .build()) {
