@@ -61,6 +61,20 @@ class DoctorIT {
         assertThat(found(run("doctor", "--json"), "isolation")).containsExactly("well quorum");
     }
 
+    private void checkApplicationCredential() {
+        String web = directory.resolve("web").toString();
+        Cli.Result grant =
+                run("mesh", "access", "grant", "web", "--as", "service", "--role", "web", "--context-out", web);
+        assertThat(grant.exitCode()).as(grant.err()).isZero();
+
+        Cli.Result report = run("doctor", "--json", "--context", web);
+        assertThat(report.exitCode()).as(report.out()).isZero();
+        assertThat(found(report, "majority")).containsExactly("unknown quorum");
+        assertThat(found(report, "udp")).containsExactly("well node-1");
+        assertThat(run("quorum", "status", "--context", web).exitCode()).isEqualTo(3);
+        assertThat(run("top", "--context", web).exitCode()).isEqualTo(3);
+    }
+
     @Test
     void doctor_reportsWhatIsWrong_whateverRuns() throws Exception {
         Cli.Result before = run("doctor", "--json");
@@ -84,6 +98,7 @@ class DoctorIT {
         assertThat(run("doctor").out().lines()).noneMatch(line -> line.length() > 80);
 
         checkOpenService();
+        checkApplicationCredential();
 
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Path context = Files.writeString(

@@ -47,6 +47,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +134,7 @@ public final class DoctorCommand implements Callable<Integer> {
         return findings.stream().anyMatch(Finding::isWarning) ? EXIT_WARNING : 0;
     }
 
-    /** Checks the members and the replicated state, and returns true if the quorum serves clients. */
+    /** Checks the members and the replicated state, and returns false if the quorum is known to be unavailable. */
     private boolean checkQuorum(QuorumCommand quorum, Layout layout) {
         try (Session session = quorum.session();
                 MemberPoll poll = new MemberPoll(session.client(), session::connect, List.of())) {
@@ -149,9 +150,14 @@ public final class DoctorCommand implements Callable<Integer> {
                                     .map(Addresses::endpointOf))
                     .toList();
             respondingNodes = view.nodes().stream()
-                    .filter(nodeStatus -> nodeStatus.error() == null)
+                    .filter(nodeStatus -> nodeStatus.error() == null || nodeStatus.isForbidden())
                     .map(NodeStatus::node)
                     .toList();
+            Optional<ErrorDetail> refusal = view.refusal();
+            if (refusal.isPresent()) {
+                checkWithoutStatus(session, view, refusal.get());
+                return true;
+            }
             long readyCount = view.nodes().stream().filter(NodeStatus::ready).count();
             String observation = readyCount + " of " + view.nodes().size() + " members are ready, "
                     + (view.leader().isEmpty() ? "nobody" : view.leader()) + " leads";
@@ -181,7 +187,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     .distinct()
                     .forEach(warning -> findings.add(
                             (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
-            checkHttp3(session, view);
+            checkHttp3(session);
             List<Endpoint> members = view.members().isEmpty() ? List.of() : CurrentMembers.fetch(session.client());
             // A rejoining member is temporarily not in the quorum, but must not be reported as stale in client.yaml.
             if (view.nodes().stream()
@@ -198,6 +204,17 @@ public final class DoctorCommand implements Callable<Integer> {
             }
             return view.isServing();
         }
+    }
+
+    /** Checks what an application's credential can see: whether the members are reachable and accept it. */
+    private void checkWithoutStatus(Session session, QuorumView view, ErrorDetail refusal) {
+        findings.add(Check.MAJORITY.unknown("quorum", refusal.getMessage()));
+        for (NodeStatus nodeStatus : view.nodes()) {
+            if (nodeStatus.error() != null && !nodeStatus.isForbidden()) {
+                findings.add(unresponsiveWarning(nodeStatus.node(), nodeStatus.error()));
+            }
+        }
+        checkHttp3(session);
     }
 
     private void checkReplication(Session session, List<Endpoint> members) {
@@ -283,13 +300,10 @@ public final class DoctorCommand implements Callable<Integer> {
                 && (!nodeStatus.lagReason().isEmpty() || view.reportsCorruptionOf(nodeStatus.node()));
     }
 
-    private void checkHttp3(Session session, QuorumView view) {
+    private void checkHttp3(Session session) {
         try (MeshKitClient client = session.clientWithTransport(TransportMode.HTTP3)) {
             for (Endpoint endpoint : client.endpoints()) {
-                if (endpoint.httpsPort() == 0
-                        || view.find(endpoint.node())
-                                .filter(nodeStatus -> nodeStatus.status() != null)
-                                .isEmpty()) {
+                if (endpoint.httpsPort() == 0 || !respondingNodes.contains(endpoint.node())) {
                     findings.add(Check.UDP.unknown(endpoint.node(), "it does not answer by TCP either"));
                     continue;
                 }

@@ -32,6 +32,7 @@ import picocli.CommandLine.ParentCommand;
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
             "0:A majority is ready and agrees on its leader.",
+            "3:The credential may not read the status.",
             "9:No majority is ready and agrees on a leader, or a restore is in progress."
         })
 @IgnoredOptions("--consistency")
@@ -54,7 +55,7 @@ final class StatusCommand implements Callable<Integer> {
             ContextResolver resolver = quorum.resolveContext();
             Path clientYaml = resolver.clientYaml().toAbsolutePath().normalize();
             Layout layout = Layout.of(resolver.directory());
-            QuorumView view = pollMembers(layout, poll);
+            QuorumView view = pollMembers(layout, poll).requireAccess();
             boolean ready = view.isServing();
             StatusView.print(restrictToNode(quorum.global().node(), view), ready, format, quorum.streams());
             if (format == Format.TABLE && quorum.global().node() == null) {

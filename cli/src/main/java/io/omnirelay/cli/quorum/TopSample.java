@@ -35,7 +35,7 @@ record TopSample(
 
     static TopSample take(MemberPoll poll, MeshKitClient client, Duration timeout) {
         long atNanos = System.nanoTime();
-        QuorumView view = poll.poll(timeout);
+        QuorumView view = poll.poll(timeout).requireAccess();
         Map<String, GetCapacityResponse> capacity = new TreeMap<>();
         for (NodeStatus nodeStatus : view.nodes()) {
             if (nodeStatus.status() != null && nodeStatus.isConfigured()) {

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.ops.members;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -58,6 +60,10 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
                     .setHint(hint)
                     .build();
             return new NodeStatus(node, isConfigured, running, null, extendedError, null);
+        }
+
+        public boolean isForbidden() {
+            return error != null && ErrorCode.ofName(error.getCode()) == ErrorCode.FORBIDDEN;
         }
 
         public boolean ready() {
@@ -138,6 +144,21 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
             }
         }
         return MemberChecks.check(members, Instant.now());
+    }
+
+    /** Returns the error if the credential may not read any node's status. The quorum's health is then unknown. */
+    public Optional<ErrorDetail> refusal() {
+        return nodes.stream().anyMatch(nodeStatus -> nodeStatus.status() != null)
+                ? Optional.empty()
+                : nodes.stream().filter(NodeStatus::isForbidden).findFirst().map(NodeStatus::error);
+    }
+
+    /** Returns this view, or throws its {@link #refusal}, which would otherwise be reported as an outage. */
+    public QuorumView requireAccess() {
+        refusal().ifPresent(error -> {
+            throw new RegistryException(error);
+        });
+        return this;
     }
 
     /** Whether every node is ready. */
