@@ -11,6 +11,7 @@ import io.meshkit.server.reload.ConfigCheck;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -66,19 +67,23 @@ class ConfigCheckTest {
     }
 
     private void certificate(String type) throws InterruptedException {
+        Assumptions.assumeTrue(
+                openssl("version").startsWith("OpenSSL"), "LibreSSL, as on macOS, cannot make these keys");
         openssl("req -x509 -nodes -subj /CN=node -addext subjectAltName=IP:127.0.0.1 -keyout new.key -out new.pem"
                 + " -newkey " + type);
     }
 
-    private void openssl(String arguments) throws InterruptedException {
+    private String openssl(String arguments) throws InterruptedException {
         try {
             Process process = new ProcessBuilder(("openssl " + arguments).split(" ", -1))
                     .directory(node.toFile())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(process.waitFor()).as(arguments).isZero();
+            return output;
         } catch (IOException e) {
-            Assumptions.abort("openssl is not installed");
+            return Assumptions.abort("openssl is not installed");
         }
     }
 

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real commands against a real node, with the credential of a service. */
@@ -243,6 +245,7 @@ class SupervisionTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc and setsid")
     void guard_killsTheCommand_whenItsSupervisorIsGone() throws Exception {
         // Closing ends the guard's input, as the death of this process would.
         List<String> command = shell("setsid sleep 600 & echo $! >pid; wait");
