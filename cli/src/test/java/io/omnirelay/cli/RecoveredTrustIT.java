@@ -130,6 +130,8 @@ class RecoveredTrustIT {
         save();
         copy("quorum", "before");
         cli.ok("quorum", "ca", "rotate", "member", "--clients-ready", "--force");
+        // The rotation does not wait for this, because another CA signed the node's first certificate.
+        Await.until("the node has a certificate of the new CA", () -> whoAmI("before") == 3);
 
         Cli.Result check = check("before", "backups");
         assertThat(check.exitCode()).isEqualTo(6);
