@@ -19,6 +19,7 @@ import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.DiffShardsRequest;
 import io.meshkit.v1.GetAuditEntryRequest;
 import io.meshkit.v1.GetCertificateRequest;
+import io.meshkit.v1.GetConfigVersionRequest;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetRebalancePlanRequest;
 import io.meshkit.v1.ListAuditHeadsRequest;
@@ -138,7 +139,8 @@ final class ReadRpcProbes {
             case SimulateShardsRequest.Builder simulate ->
                 simulate.addNodesBuilder().setNodeId(NONEXISTENT_NAME);
             case DiffShardsRequest.Builder diff -> diff.setFromVersion(revision);
-            case GetAuditEntryRequest.Builder entry -> entry.setRevision(revision);
+            case GetAuditEntryRequest.Builder entry -> entry.setRevision(Math.max(1, revision));
+            case GetConfigVersionRequest.Builder version -> version.setRevision(1);
             case ListAuditRequest.Builder audit -> audit.clearName();
             case ListAuditHeadsRequest.Builder heads -> heads.clearName();
             case GetCertificateRequest.Builder certificate -> certificate.setSerial("1");
