@@ -1,6 +1,7 @@
 package greeter;
 
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -11,7 +12,7 @@ class PortController {
     private final int port;
     private final RestClient http;
 
-    PortController(@Value("${server.port}") int port, RestClient.Builder http) {
+    PortController(@Value("${server.port}") int port, @LoadBalanced RestClient.Builder http) {
         this.port = port;
         this.http = http.build();
     }

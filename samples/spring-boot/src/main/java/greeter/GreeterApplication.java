@@ -18,7 +18,8 @@ public class GreeterApplication {
         SpringApplication.run(GreeterApplication.class, args);
     }
 
-    @Bean
+    // Not a default candidate, because libraries such as Eureka's client would use it for their own calls.
+    @Bean(defaultCandidate = false)
     @LoadBalanced
     RestClient.Builder loadBalancedRestClient() {
         return RestClient.builder();

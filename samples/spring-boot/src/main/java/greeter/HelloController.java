@@ -3,6 +3,7 @@ package greeter;
 import java.util.stream.Collectors;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -19,7 +20,11 @@ class HelloController {
     private final GreetingProperties greeting;
     private final RestClient http;
 
-    HelloController(Registration self, DiscoveryClient discovery, GreetingProperties greeting, RestClient.Builder http) {
+    HelloController(
+            Registration self,
+            DiscoveryClient discovery,
+            GreetingProperties greeting,
+            @LoadBalanced RestClient.Builder http) {
         this.self = self;
         this.discovery = discovery;
         this.greeting = greeting;
