@@ -6,6 +6,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.CordonPeerRequest;
+import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.Peer;
@@ -36,6 +37,43 @@ class FollowMembersTest {
                     .setGrpcPort(member.endpoint().grpcPort()));
             return said.build();
         });
+    }
+
+    /** A member that has lost its data leaves the quorum until it has fetched a copy. */
+    @Test
+    void memberThatHasLeft_stillGetsTheCallsThatNameIt() throws Exception {
+        TestTls tls = TestTls.create(directory);
+        CallSettings settings = CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1));
+        try (FakeNode absent = node("node-1", tls);
+                FakeNode kept = node("node-2", tls);
+                MeshKitClient client = MeshKitClient.builder()
+                        .endpoints(List.of(absent.endpoint(), kept.endpoint()))
+                        .ca(tls.ca())
+                        .transport(TransportMode.GRPC)
+                        .settings(settings)
+                        .build()) {
+            for (FakeNode node : List.of(absent, kept)) {
+                node.on(
+                        PeerServiceGrpc.getGetPeerMethod(),
+                        q -> GetPeerResponse.newBuilder()
+                                .setPeer(Peer.newBuilder().setId(node.id()))
+                                .build());
+            }
+            for (List<FakeNode> current : List.of(List.of(kept), List.of(absent, kept))) {
+                members = current;
+                Await.until("the client to learn the members", () -> {
+                    client.peers().get("a");
+                    return client.endpoints().size() == current.size();
+                });
+
+                GetPeerResponse response = client.call(
+                        PeerServiceGrpc.getGetPeerMethod(),
+                        GetPeerRequest.getDefaultInstance(),
+                        settings.withNode("node-1"));
+
+                assertThat(response.getPeer().getId()).isEqualTo("node-1");
+            }
+        }
     }
 
     @Test

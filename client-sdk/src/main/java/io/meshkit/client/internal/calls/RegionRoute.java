@@ -63,7 +63,7 @@ public final class RegionRoute {
     /** Returns the channel of the pinned node, or null if there is none or the client does not know it. */
     public @Nullable NodeChannel pinnedChannel() {
         String id = pinnedNodeId();
-        return id == null ? null : router.find(id);
+        return id == null ? null : regions.homeNode(id);
     }
 
     /** Returns true if the next attempt will go to another region. */

@@ -39,6 +39,10 @@ public final class Regions {
     private final Map<String, List<NodeAddress>> addressesByRegion = new TreeMap<>();
     /** The routers of the other regions. They are created lazily, because most clients never need them. */
     private final Map<String, NodeRouter> remoteRouters = new HashMap<>();
+    /** The home region's endpoints before changes of its members, by node id. */
+    private final Map<String, Endpoint> earlierEndpoints = new HashMap<>();
+    /** The channels that pinned calls have opened to nodes that are no longer members. */
+    private final Map<String, NodeChannel> formerMembers = new HashMap<>();
 
     private String homeName = "";
     /** Identifies the group of regions that replicate with each other; empty until it is known. */
@@ -76,6 +80,24 @@ public final class Regions {
 
     public NodeRouter home() {
         return home;
+    }
+
+    /**
+     * Returns the channel to a node of the home region, or null if the client has never known it. Former members are
+     * included, because a member that has lost its data leaves the quorum and then joins again.
+     */
+    @Nullable
+    NodeChannel homeNode(String id) {
+        NodeChannel member = home.find(id);
+        return member != null ? member : formerMember(id);
+    }
+
+    private synchronized @Nullable NodeChannel formerMember(String id) {
+        Endpoint endpoint = earlierEndpoints.get(id);
+        if (endpoint != null && channelFactory != null && !closed && !formerMembers.containsKey(id)) {
+            formerMembers.put(id, channelFactory.apply(endpoint));
+        }
+        return formerMembers.get(id);
     }
 
     /** Returns the region in which a call with this target currently starts. */
@@ -152,7 +174,11 @@ public final class Regions {
         if (newNodes.isEmpty() || Set.copyOf(newNodes).equals(Set.copyOf(oldNodes))) {
             return false;
         }
+        oldNodes.forEach(node -> earlierEndpoints.put(node.node(), node.endpoint()));
         replaceNodes(home, newNodes);
+        for (NodeChannel node : newNodes) {
+            Optional.ofNullable(formerMembers.remove(node.node())).ifPresent(NodeChannel::close);
+        }
         LOG.info(
                 "the members of the quorum are {} now",
                 newNodes.stream().map(NodeChannel::endpoint).toList());
@@ -308,6 +334,7 @@ public final class Regions {
     /** Returns the open channels to the nodes of all regions. */
     public synchronized List<NodeChannel> nodes() {
         List<NodeChannel> result = new ArrayList<>(home.nodes());
+        result.addAll(formerMembers.values());
         remoteRouters.values().forEach(region -> result.addAll(region.nodes()));
         return result;
     }
