@@ -1,5 +1,6 @@
 package io.meshkit.server.leases;
 
+import java.util.concurrent.TimeUnit;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -48,6 +49,8 @@ final class SimulatedLog implements AutoCloseable {
         final Lessor lessor;
         long believedTerm;
         boolean leads = true;
+        /** The number of read barriers that will time out, as they do while a costly entry is being applied. */
+        long slowBarriers;
 
         Node(LeaseSettings settings) {
             believedTerm = term;
@@ -72,6 +75,11 @@ final class SimulatedLog implements AutoCloseable {
 
         @Override
         public CompletableFuture<Void> confirm(long timeoutMs) {
+            if (slowBarriers > 0) {
+                slowBarriers--;
+                nanos += TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+                return CompletableFuture.failedFuture(error(ErrorCode.DEADLINE_EXCEEDED));
+            }
             return majority && leads && believedTerm == term
                     ? CompletableFuture.completedFuture(null)
                     : CompletableFuture.failedFuture(error(ErrorCode.NO_QUORUM));
