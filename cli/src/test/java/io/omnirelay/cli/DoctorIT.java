@@ -73,6 +73,8 @@ class DoctorIT {
         assertThat(found(report, "udp")).containsExactly("well node-1");
         assertThat(run("quorum", "status", "--context", web).exitCode()).isEqualTo(3);
         assertThat(run("top", "--context", web).exitCode()).isEqualTo(3);
+        Cli.Result restart = run("quorum", "restart", "--exec", "true", "--context", web);
+        assertThat(restart.exitCode()).as(restart.err()).isEqualTo(3);
     }
 
     @Test

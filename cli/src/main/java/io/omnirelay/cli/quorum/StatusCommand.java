@@ -55,7 +55,7 @@ final class StatusCommand implements Callable<Integer> {
             ContextResolver resolver = quorum.resolveContext();
             Path clientYaml = resolver.clientYaml().toAbsolutePath().normalize();
             Layout layout = Layout.of(resolver.directory());
-            QuorumView view = pollMembers(layout, poll).requireAccess();
+            QuorumView view = pollMembers(layout, poll);
             boolean ready = view.isServing();
             StatusView.print(restrictToNode(quorum.global().node(), view), ready, format, quorum.streams());
             if (format == Format.TABLE && quorum.global().node() == null) {
@@ -72,7 +72,8 @@ final class StatusCommand implements Callable<Integer> {
     private QuorumView pollMembers(Layout layout, MemberPoll poll) {
         // For members that do not respond, adds an explanation and a hint based on the local files.
         return new UnresponsiveNodes(layout, quorum.upCommandText(layout))
-                .explain(poll.poll(quorum.global().settings(POLL_TIMEOUT).deadline()));
+                .explain(poll.poll(quorum.global().settings(POLL_TIMEOUT).deadline()))
+                .requireAccess();
     }
 
     private int printRegions(LocalRegions regions, Format format) {

@@ -98,7 +98,9 @@ public final class RollingRestart {
         Duration othersTimeout = timeout.compareTo(OTHERS_SERVING_TIMEOUT) < 0 ? timeout : OTHERS_SERVING_TIMEOUT;
         QuorumView view = await(
                 othersTimeout,
-                current -> current.members().isEmpty() ? Optional.of("no member answers yet") : Optional.empty(),
+                current -> current.requireAccess().members().isEmpty()
+                        ? Optional.of("no member answers yet")
+                        : Optional.empty(),
                 unmetCondition -> RegistryException.of(
                         ErrorCode.NO_QUORUM,
                         "no member answers",
