@@ -3,6 +3,9 @@ package io.meshkit.server.leases;
 import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
 
 import com.google.protobuf.Message;
+import io.grpc.Context;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.validation.DomainLimits;
@@ -120,10 +123,12 @@ public final class LeaseRpcHandlers {
         // Ids without a lease cannot be authorized. They are reported as ended, because such a lease could be granted
         // to someone else during this call.
         Set<Long> uncheckedIds = authorizer.authorize(principal, KEEP_ALIVE_RULE, request.getIdsList(), deadline);
-        KeepAliveResponse response = retry.run(
+        KeepAliveResponse response = retryEarlyTimeouts(
                 deadline,
-                attempt -> attempt.await(
-                        batches.keepAlive(attempt.leader(), request, Math.max(1, deadline.remainingMs()))));
+                () -> retry.run(
+                        deadline,
+                        attempt -> attempt.await(
+                                batches.keepAlive(attempt.leader(), request, Math.max(1, deadline.remainingMs())))));
         return uncheckedIds.isEmpty()
                 ? response
                 : KeepAliveResponse.newBuilder()
@@ -134,13 +139,33 @@ public final class LeaseRpcHandlers {
     private Message list(ListLeasesRequest request, Principal principal, Deadline deadline) {
         checkIds(request.getIdsList());
         Set<Long> uncheckedIds = authorizer.authorize(principal, LIST_RULE, request.getIdsList(), deadline);
-        ListLeasesResponse response = callLeader(
+        ListLeasesResponse response = retryEarlyTimeouts(
                 deadline,
-                () -> leaderHandler.list(request, deadline),
-                (leader, timeoutMs) -> calls.list(leader, request, timeoutMs));
+                () -> callLeader(
+                        deadline,
+                        () -> leaderHandler.list(request, deadline),
+                        (leader, timeoutMs) -> calls.list(leader, request, timeoutMs)));
         return ListLeasesResponse.newBuilder()
                 .addAllLeases(LeaseAuthorizer.hideUnchecked(response.getLeasesList(), uncheckedIds))
                 .build();
+    }
+
+    /**
+     * Repeats a call that timed out before the deadline, as the lessor's read barrier does behind a costly log entry.
+     * The lessor cannot do this itself, because a batch of keep-alives does not notice that its callers have left.
+     */
+    private static <R> R retryEarlyTimeouts(Deadline deadline, Supplier<R> call) {
+        while (true) {
+            try {
+                return call.get();
+            } catch (RegistryException e) {
+                boolean cancelled = Context.current().isCancelled()
+                        || Thread.currentThread().isInterrupted();
+                if (e.code() != ErrorCode.DEADLINE_EXCEEDED || deadline.passed() || cancelled) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private Message summary(GetLeaseSummaryRequest request, Deadline deadline) {

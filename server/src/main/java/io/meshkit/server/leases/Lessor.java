@@ -152,21 +152,8 @@ public final class Lessor implements ApplyListener {
         }
     }
 
-    /** Waits for a read barrier, and starts another if it times out early, as it does behind a costly log entry. */
     private void awaitReadBarrier(LeaseLog log, Deadline deadline) {
-        while (true) {
-            CompletableFuture<Void> barrier = startReadBarrier(log);
-            try {
-                Waits.await(barrier, deadline);
-                return;
-            } catch (RegistryException e) {
-                // A cancelled call has the same code, but its barrier has not failed.
-                boolean barrierTimedOut = e.code() == ErrorCode.DEADLINE_EXCEEDED && barrier.isCompletedExceptionally();
-                if (!barrierTimedOut || deadline.passed()) {
-                    throw e;
-                }
-            }
-        }
+        Waits.await(startReadBarrier(log), deadline);
     }
 
     /** Starts a read barrier with its own timeout, so that a caller's short deadline does not count as an outage. */

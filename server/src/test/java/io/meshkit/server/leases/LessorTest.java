@@ -1,7 +1,5 @@
 package io.meshkit.server.leases;
 
-import io.envoyproxy.envoy.config.core.v3.Node;
-import io.meshkit.api.ErrorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -100,30 +98,6 @@ class LessorTest {
         }
         assertThat(log.settled).isEmpty();
         assertThat(status("p")).isEqualTo(PeerStatus.PEER_STATUS_ALIVE);
-    }
-
-    @Test
-    void keepAlive_waitsForALeaderThatAppliesSlowly_andTheWaitDoesNotCountAgainstTheLease() {
-        long lease = register("p", 3_000);
-        pass(100);
-        leader.slowBarriers = 3;
-
-        assertThat(keepAlive(lease).getState()).isEqualTo(LeaseState.LEASE_STATE_ALIVE);
-
-        assertThat(leader.slowBarriers).isZero();
-        pass(2_900);
-        assertThat(status("p")).isEqualTo(PeerStatus.PEER_STATUS_ALIVE);
-    }
-
-    @Test
-    void keepAlive_failsAtItsDeadline_ifTheLeaderNeverCatchesUp() {
-        long lease = register("p", 3_000);
-        pass(100);
-        leader.slowBarriers = Long.MAX_VALUE;
-
-        assertThatThrownBy(() -> leader.lessor.keepAlive(List.of(lease), Deadline.inMs(10)))
-                .isInstanceOfSatisfying(
-                        RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.meshkit.server.leases;
 
-import java.util.concurrent.TimeUnit;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** The real state machine under a log whose leader, term and majority the test decides. One thread. */
 final class SimulatedLog implements AutoCloseable {
