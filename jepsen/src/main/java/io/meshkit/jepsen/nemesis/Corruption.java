@@ -31,7 +31,6 @@ final class Corruption {
     private static final String DAMAGED_DIRECTORY = "damaged";
 
     private static final Duration SCRUB_TIMEOUT = Duration.ofSeconds(20);
-    private static final long RECOVERY_TIMEOUT_MS = 60_000;
     private static final long POLL_INTERVAL_MS = 200;
     private static final int FLIP_ATTEMPTS_MAX = 5;
 
@@ -83,7 +82,7 @@ final class Corruption {
     private static boolean awaitRecovery(FaultContext context, Node node) throws InterruptedException {
         // Stop polling early if the node has exited, which counts as a failure to recover.
         return Poller.await(
-                        RECOVERY_TIMEOUT_MS,
+                        WipeNemesis.RECOVERY_TIMEOUT_MS,
                         POLL_INTERVAL_MS,
                         () -> !node.isRunning()
                                 || (WipeNemesis.servesAndVotes(context, node) && passesScrub(context, node)))

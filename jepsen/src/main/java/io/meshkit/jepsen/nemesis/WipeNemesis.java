@@ -16,7 +16,9 @@ record WipeNemesis() implements Nemesis {
     /** How long to wait for all nodes to be ready. Wiping is safe only if the other nodes hold all the data. */
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final long RECOVERY_TIMEOUT_MS = 60_000;
+    /** If the load saturates the CPUs, even an undamaged node can need over a minute to restart and catch up. */
+    static final long RECOVERY_TIMEOUT_MS = 120_000;
+
     private static final long POLL_INTERVAL_MS = 100;
 
     /** The membership value of every voting member in the status, including the leader. */
