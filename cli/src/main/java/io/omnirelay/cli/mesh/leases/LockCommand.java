@@ -27,7 +27,8 @@ import picocli.CommandLine.ParentCommand;
             "",
             "The command gets the fencing token in OMNIRELAY_FENCING_TOKEN. If the lease cannot be renewed, the",
             "command gets SIGTERM and then SIGKILL before the lease expires. The exit code is the command's, or",
-            "6 if the lock was not acquired or was lost."
+            "6 if the lock stayed taken or was lost. If the quorum is unavailable at the start, the command is not",
+            "run, and the exit code is 9 or 10 after --timeout."
         })
 @IgnoredOptions({"--consistency", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // Set by picocli.

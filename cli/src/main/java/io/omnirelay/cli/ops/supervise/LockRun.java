@@ -15,8 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class LockRun implements WrappedRun {
     private static final long POLL_MS = 50;
     private static final long RETRY_MS = 500;
+    /** How long a campaign may go on after a signal. If it is abandoned, it can block the lock for a whole TTL. */
+    private static final long STOP_GRACE_MS = 1_000;
+
     private static final int HOST_CHARS_MAX = 80;
 
     private final MeshKitClient client;
@@ -81,7 +87,8 @@ public final class LockRun implements WrappedRun {
     @Override
     public int run(List<String> command) throws InterruptedException {
         ProcessTree.requireProgram(command);
-        try (TokenRenewal _ = new TokenRenewal(client)) {
+        TokenRenewal renewal = new TokenRenewal(client);
+        try {
             for (boolean isFirstAttempt = true; stopSignal == null; isFirstAttempt = false) {
                 try (LeadershipHandle handle = campaign(isFirstAttempt)) {
                     if (handle != null && awaitElection(handle)) {
@@ -89,6 +96,11 @@ public final class LockRun implements WrappedRun {
                     }
                 }
                 pause(RETRY_MS);
+            }
+        } finally {
+            // During an outage, waiting for the renewal would delay the stop.
+            if (stopSignal == null) {
+                renewal.close();
             }
         }
         interrupted = stopSignal.equals("INT");
@@ -100,32 +112,56 @@ public final class LockRun implements WrappedRun {
         return interrupted;
     }
 
-    /** Enters the election. Returns null after a retryable error, unless this is the first attempt. */
-    private @Nullable LeadershipHandle campaign(boolean isFirstAttempt) {
+    /** Enters the election. Returns null after a signal, or a retryable error in any attempt but the first. */
+    private @Nullable LeadershipHandle campaign(boolean isFirstAttempt) throws InterruptedException {
         try {
-            return client.leadership(scope)
-                    .campaign(
+            return awaitUnlessStopped(client.leadership(scope)
+                    .campaignAsync(
                             CampaignRequest.newBuilder()
                                     .setCandidateId(candidateId)
                                     .setKind("lock")
                                     .setQueue(!Duration.ZERO.equals(acquireTimeout)),
                             ttl,
-                            reason -> {});
+                            reason -> {}));
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.PRECONDITION_FAILED && Duration.ZERO.equals(acquireTimeout)) {
                 throw lockHeldError(e.detail().getMessage());
             }
             if (e.code() == ErrorCode.FORBIDDEN) {
-                throw new RegistryException(e.detail().toBuilder()
-                        .setHint("An administrator can allow this lock: omnirelay mesh access grant NAME --lock "
-                                + scope + " --context-out DIR")
-                        .build());
+                throw withHint(
+                        e,
+                        "An administrator can allow this lock: omnirelay mesh access grant NAME --lock " + scope
+                                + " --context-out DIR");
             }
-            if (isFirstAttempt || !e.code().retryable() || hasTimedOut()) {
+            if (!e.code().retryable()) {
                 throw e;
+            }
+            if (isFirstAttempt || hasTimedOut()) {
+                throw withHint(e, "The command was not run. Check the quorum with omnirelay doctor.");
             }
             return null;
         }
+    }
+
+    private static RegistryException withHint(RegistryException error, String hint) {
+        return new RegistryException(error.detail().toBuilder().setHint(hint).build());
+    }
+
+    /** Returns the campaign's handle, or null if a signal has arrived and the registry does not answer soon. */
+    private @Nullable LeadershipHandle awaitUnlessStopped(Future<LeadershipHandle> campaign)
+            throws InterruptedException {
+        while (stopSignal == null) {
+            pause(0);
+            try {
+                return campaign.get(stopSignal == null ? POLL_MS : STOP_GRACE_MS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                // Look for a signal again.
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof RegistryException error ? error : new IllegalStateException(e);
+            }
+        }
+        campaign.cancel(true);
+        return null;
     }
 
     /** Waits until the lock is held with over half its TTL left. Returns false if the lease is lost or on a signal. */
@@ -190,7 +226,7 @@ public final class LockRun implements WrappedRun {
                         ErrorCode.LEASE_EXPIRED,
                         "the command was stopped, because the lease of lock " + scope
                                 + " was revoked or could not be renewed",
-                        "Check the quorum with omnirelay quorum status. A longer --ttl outlasts longer outages.");
+                        "Check the quorum with omnirelay doctor. A longer --ttl outlasts longer outages.");
             }
             interrupted = tree.wasInterrupted();
             return exitCode;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.util.Durations;
+import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
+import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.EmbeddedNode;
 import io.meshkit.testing.Await;
@@ -19,6 +21,9 @@ import io.omnirelay.cli.TestPorts;
 import io.omnirelay.cli.ops.process.Launch;
 import io.omnirelay.cli.ops.process.ProcessTree;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -242,6 +247,24 @@ class SupervisionTest {
 
         assertThatThrownBy(exit::get).hasMessageContaining("the command was stopped");
         assertThat(Processes.runs(file("pid"))).isFalse();
+    }
+
+    @Test
+    void lock_stopsOnASignal_whileTheRegistryDoesNotAnswer() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                MeshKitClient waiting = MeshKitClient.builder()
+                        .endpoint(new Endpoint("node-1", "127.0.0.1", 0, silent.getLocalPort()))
+                        .settings(CallSettings.DEFAULT.withDeadline(NEVER))
+                        .build()) {
+            LockRun run = lock(waiting, "silent", NEVER, null);
+            Future<Integer> exit = background(() -> run.run(shell("touch ran")));
+
+            try (Socket _ = silent.accept()) {
+                run.signal("TERM");
+                assertThat(exit.get()).isEqualTo(143);
+            }
+            assertThat(file("ran")).doesNotExist();
+        }
     }
 
     @Test
