@@ -140,7 +140,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 MemberPoll poll = new MemberPoll(session.client(), session::connect, List.of())) {
             // Polls all members, and adds an explanation for each one that does not respond.
             QuorumView view = new UnresponsiveNodes(layout, quorum.upCommandText(layout))
-                    .explain(poll.poll(global.settings(QUERY_TIMEOUT).deadline()));
+                    .explain(poll.poll(global.timeout(), QUERY_TIMEOUT));
             endpoints = Stream.concat(
                             session.client().endpoints().stream()
                                     .filter(endpoint -> !view.removed().contains(endpoint.node())),

@@ -36,7 +36,8 @@ final class RunningMembers {
     RunningMembers(MeshKitClient client, ClientContext context) {
         this.client = client;
         this.context = context;
-        this.statuses = MemberPoll.pollConfigured(client, QUERY_TIMEOUT).nodes();
+        this.statuses = MemberPoll.confirmSilence(() -> MemberPoll.pollConfigured(client, QUERY_TIMEOUT))
+                .nodes();
     }
 
     /** Throws if a majority is still running. Nodes that reject the local credential count as running. */

@@ -72,7 +72,7 @@ final class StatusCommand implements Callable<Integer> {
     private QuorumView pollMembers(Layout layout, MemberPoll poll) {
         // For members that do not respond, adds an explanation and a hint based on the local files.
         return new UnresponsiveNodes(layout, quorum.upCommandText(layout))
-                .explain(poll.poll(quorum.global().settings(POLL_TIMEOUT).deadline()))
+                .explain(poll.poll(quorum.global().timeout(), POLL_TIMEOUT))
                 .requireAccess();
     }
 

@@ -2,6 +2,8 @@ package io.omnirelay.cli.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -98,6 +100,22 @@ class QuorumStatusTest {
                 .filter(line -> line.matches("node-\\d  .*"))
                 .map(line -> line.replaceAll("^(\\S+) +(not ready|\\S+).*", "$1 $2"))
                 .toList();
+    }
+
+    @Test
+    void firstCallThatTimesOut_isRepeated_unlessTheUserHasSetTheTimeout() {
+        timeOutOnce();
+        assertThat(status("--timeout", "60s").exitCode()).isEqualTo(9);
+
+        timeOutOnce();
+        assertThat(status().exitCode()).isZero();
+    }
+
+    private void timeOutOnce() {
+        registry.on("GetQuorumStatus", q -> {
+            answer(node1.grpcPort());
+            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "no answer in time", "");
+        });
     }
 
     @Test

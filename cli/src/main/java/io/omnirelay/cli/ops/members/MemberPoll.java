@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,22 @@ public final class MemberPoll implements AutoCloseable {
         }
         statuses.removeIf(nodeStatus -> removedNodeIds.contains(nodeStatus.node()));
         return new QuorumView(List.copyOf(statuses), removedNodeIds);
+    }
+
+    /** Polls with the user's timeout if there is one, and otherwise as {@link #confirmSilence} does. */
+    public QuorumView poll(@Nullable Duration userTimeout, Duration defaultTimeout) {
+        return userTimeout != null ? poll(userTimeout) : confirmSilence(() -> poll(defaultTimeout));
+    }
+
+    /**
+     * Polls, and polls again if no node has sent its status and a call has timed out. A new JVM on a busy machine can
+     * need seconds for its first connection, which must not be taken for an outage.
+     */
+    public static QuorumView confirmSilence(Supplier<QuorumView> poll) {
+        QuorumView view = poll.get();
+        boolean inconclusive = view.nodes().stream().allMatch(node -> node.status() == null)
+                && view.nodes().stream().anyMatch(NodeStatus::hasTimedOut);
+        return inconclusive ? poll.get() : view;
     }
 
     /** Queries only the client's endpoints, without discovering other members. */

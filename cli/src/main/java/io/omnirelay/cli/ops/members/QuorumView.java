@@ -66,6 +66,10 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
             return error != null && ErrorCode.ofName(error.getCode()) == ErrorCode.FORBIDDEN;
         }
 
+        boolean hasTimedOut() {
+            return error != null && ErrorCode.ofName(error.getCode()) == ErrorCode.DEADLINE_EXCEEDED;
+        }
+
         public boolean ready() {
             return status != null && status.getReady();
         }
