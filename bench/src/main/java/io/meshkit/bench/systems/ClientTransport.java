@@ -18,6 +18,10 @@ public record ClientTransport(TransportMode mode, boolean plain) {
     public static ClientTransport parse(String name) {
         boolean plain = name.endsWith(PLAIN_SUFFIX);
         String mode = plain ? name.substring(0, name.length() - PLAIN_SUFFIX.length()) : name;
-        return new ClientTransport(TransportMode.parse(mode), plain);
+        try {
+            return new ClientTransport(TransportMode.parse(mode), plain);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + " (each may end in " + PLAIN_SUFFIX + ")", e);
+        }
     }
 }

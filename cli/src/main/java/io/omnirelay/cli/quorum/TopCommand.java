@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
             "If the output is not a terminal, the state is printed once."
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:A majority is ready.", "9:No majority is ready."})
+        exitCodeList = {"0:A majority is ready.", "3:The credential may not read the status.", "9:No majority is ready."
+        })
 @IgnoredOptions({"--consistency", "--node", "--json", "--output"})
 public final class TopCommand implements Callable<Integer> {
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(2);

@@ -75,8 +75,10 @@ final class BackupView {
         if (problem != null) {
             streams.err().println((check.isFailure() ? "error: " : "warning: ") + Visible.escapeLine(problem));
         } else if (format == Format.TABLE) {
+            // An incremental backup has its changes in the entries, so "0 records" would mislead.
+            String records = file.header().getFull() ? file.end().getRecords() + " records, " : "";
             streams.out()
-                    .println(fileName(file) + ": intact, " + file.end().getRecords() + " records, "
+                    .println(fileName(file) + ": intact, " + records
                             + file.end().getEntries() + " entries of history"
                             + (check.isCompared() ? "; the rebuilt records match the content hash" : ""));
         } else {

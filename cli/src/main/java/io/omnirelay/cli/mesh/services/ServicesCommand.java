@@ -73,7 +73,9 @@ public final class ServicesCommand {
         return 0;
     }
 
-    @Command(description = "Shows the peers of a service in the order in which they are called.")
+    @Command(
+            description = "Shows the peers of a service in the order in which they are called.",
+            footer = {"", "Peers that get no calls are listed too, with the reason under PRIORITY (leftOut in JSON)."})
     int resolve(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin ClientLocality locality) {
         return mesh.view(
                 DiscoveryServiceGrpc.getResolveServiceMethod(),

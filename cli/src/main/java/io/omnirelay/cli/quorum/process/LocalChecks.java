@@ -87,7 +87,7 @@ public final class LocalChecks {
                 .map(Endpoint::node)
                 .filter(node -> !localNodeIds.contains(node))
                 .forEach(node -> HOST_ONLY_CHECKS.forEach(check ->
-                        findings.add(check.unknown(node, "can be checked only on its host: run this command there"))));
+                        findings.add(check.unknown(node, "can be checked only on its host, with doctor --data DIR"))));
         if (localNodeIds.isEmpty() && !hosts.isEmpty()) {
             // No member runs on this machine.
             return findings;
