@@ -18,6 +18,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +80,11 @@ public final class Failures {
             return new Failure(connectError(node, status), false, false);
         }
         ErrorCode code = Errors.codeOf(status);
-        String description = status.getDescription() == null ? status.getCode().name() : status.getDescription();
+        // gRPC describes a timeout with the internal state of its channel.
+        String description = status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                ? "no answer in time"
+                : Objects.requireNonNullElse(
+                        status.getDescription(), status.getCode().name());
         String hint = switch (code) {
             case DEADLINE_EXCEEDED -> "Allow more time, or look at the quorum's status.";
             case LIMIT_EXCEEDED -> "Send less at once.";
@@ -147,7 +152,7 @@ public final class Failures {
 
     /** Returns the failure for a request that may have been sent but received no response. */
     static Failure responseTimeout(NodeChannel node) {
-        return fromStatus(Status.DEADLINE_EXCEEDED.withDescription("no answer in time"), null, node);
+        return fromStatus(Status.DEADLINE_EXCEEDED, null, node);
     }
 
     /**

@@ -9,11 +9,20 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
-/** Which failed TLS handshakes count as a problem of the credential, and which as an outage. */
+/** The codes and messages of failures that no node has sent. */
 class FailuresTest {
-    private static Failure failure(Throwable cause) {
-        NodeChannel node = new FakeCalls("a").regions().home().nodes().get(0);
+    private final NodeChannel node = new FakeCalls("a").regions().home().nodes().get(0);
+
+    private Failure failure(Throwable cause) {
         return Failures.fromStatus(Status.UNAVAILABLE.withCause(cause), null, node);
+    }
+
+    @Test
+    void timeout_namesTheNode_andOmitsTheInternalsOfGrpc() {
+        Status status = Status.DEADLINE_EXCEEDED.withDescription("Name resolution delay 0.0 seconds. [closed=[]]");
+
+        assertThat(Failures.fromStatus(status, null, node).detail().getMessage())
+                .isEqualTo("node " + node.endpoint() + ": no answer in time");
     }
 
     @Test
