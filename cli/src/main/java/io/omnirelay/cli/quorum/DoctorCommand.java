@@ -304,7 +304,7 @@ public final class DoctorCommand implements Callable<Integer> {
         try (MeshKitClient client = session.clientWithTransport(TransportMode.HTTP3)) {
             for (Endpoint endpoint : client.endpoints()) {
                 if (endpoint.httpsPort() == 0 || !respondingNodes.contains(endpoint.node())) {
-                    findings.add(Check.UDP.unknown(endpoint.node(), "it does not answer by TCP either"));
+                    findings.add(Check.UDP.unknown(endpoint.node(), "the member does not answer other calls either"));
                     continue;
                 }
                 try {

@@ -105,7 +105,9 @@ class QuorumStatusTest {
     @Test
     void firstCallThatTimesOut_isRepeated_unlessTheUserHasSetTheTimeout() {
         timeOutOnce();
-        assertThat(status("--timeout", "60s").exitCode()).isEqualTo(9);
+        Cli.Result timedOut = status("--timeout", "60s");
+        assertThat(timedOut.exitCode()).isEqualTo(9);
+        assertThat(timedOut.out()).contains("it may be starting or frozen");
 
         timeOutOnce();
         assertThat(status().exitCode()).isZero();

@@ -66,7 +66,7 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
             return error != null && ErrorCode.ofName(error.getCode()) == ErrorCode.FORBIDDEN;
         }
 
-        boolean hasTimedOut() {
+        public boolean hasTimedOut() {
             return error != null && ErrorCode.ofName(error.getCode()) == ErrorCode.DEADLINE_EXCEEDED;
         }
 

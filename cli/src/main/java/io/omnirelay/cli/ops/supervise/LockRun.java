@@ -143,8 +143,10 @@ public final class LockRun implements WrappedRun {
         }
     }
 
+    /** Also drops the advice to repeat the same request id: an unanswered campaign expires with its lease. */
     private static RegistryException withHint(RegistryException error, String hint) {
-        return new RegistryException(error.detail().toBuilder().setHint(hint).build());
+        return new RegistryException(
+                error.detail().toBuilder().setHint(hint).clearApplied().build());
     }
 
     /** Returns the campaign's handle, or null if a signal has arrived and the registry does not answer soon. */

@@ -22,6 +22,8 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
     private static final String REMOTE_NODE_HINT =
             "Start the node on its own host or from its own directory, with its service or with omnirelay server run"
                     + " --config FILE";
+    private static final String SILENT_NODE_HINT =
+            "Check the node's host and the network. If its process is running, it may be starting or frozen.";
     private static final String STILL_STARTING_HINT =
             "A node that is running but does not answer may be starting: one that has lost its data fetches it first.";
 
@@ -60,7 +62,8 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
             return hasLostFiles(nodeStatus.node())
                     ? nodeStatus.withErrorDetail(
                             false, error, "; its files are gone from " + layout.directory(), startHint())
-                    : nodeStatus.withErrorDetail(false, error, "", REMOTE_NODE_HINT);
+                    : nodeStatus.withErrorDetail(
+                            false, error, "", nodeStatus.hasTimedOut() ? SILENT_NODE_HINT : REMOTE_NODE_HINT);
         }
         if (process.find().isPresent()) {
             return nodeStatus.withErrorDetail(
