@@ -142,22 +142,25 @@ exits_with() {
 
 lines() { "$@" | wc -l; }
 
-imports() { says 'the sample is imported' '"created": ?1204' omnirelay mesh import "$1" --json; }
+# A command without an AOT cache can spend the default 10 s on its first call, while another check keeps the cores busy.
+call() { omnirelay "$@" --timeout 2m; }
 
-has_sample() { says "$1" '^320$' lines omnirelay mesh shards list --namespace lakehouse.events -o name; }
+imports() { says 'the sample is imported' '"created": ?1204' call mesh import "$1" --json; }
+
+has_sample() { says "$1" '^320$' lines call mesh shards list --namespace lakehouse.events -o name; }
 
 # Exercises the main features of a registry that contains the sample mesh.
 exercise() {
     local peer=eu-central-1-worker-015 plan
     has_sample 'shards are listed'
-    says 'peers are listed over HTTP/3' gateway omnirelay mesh peers list --role gateway --limit 5 --transport http3
-    says 'clusters are listed over gRPC' lakehouse-us-east-1 omnirelay mesh clusters list --transport grpc
-    plan=$(omnirelay mesh shards rebalance plan lakehouse.events --move "events-0000=$peer" --approve --force --yes -o name)
-    check 'the rebalancer completes a plan' omnirelay mesh shards rebalance watch "$plan"
-    says 'its shard has moved' "ownerNodeId\": ?\"$peer" omnirelay mesh shards get lakehouse.events events-0000 --json
-    check 'configuration is patched' omnirelay mesh config patch mesh --patch '{"packages": true}' --ticket CHG-1
-    check 'the audit history is intact' omnirelay mesh audit verify
-    check 'the members agree' omnirelay quorum hash
+    says 'peers are listed over HTTP/3' gateway call mesh peers list --role gateway --limit 5 --transport http3
+    says 'clusters are listed over gRPC' lakehouse-us-east-1 call mesh clusters list --transport grpc
+    plan=$(call mesh shards rebalance plan lakehouse.events --move "events-0000=$peer" --approve --force --yes -o name)
+    check 'the rebalancer completes a plan' call mesh shards rebalance watch "$plan"
+    says 'its shard has moved' "ownerNodeId\": ?\"$peer" call mesh shards get lakehouse.events events-0000 --json
+    check 'configuration is patched' call mesh config patch mesh --patch '{"packages": true}' --ticket CHG-1
+    check 'the audit history is intact' call mesh audit verify
+    check 'the members agree' call quorum hash
 }
 
 # for_one_platform TREE ARCHITECTURE; leaves the names of all files, those in jars too, in $work/entries.
