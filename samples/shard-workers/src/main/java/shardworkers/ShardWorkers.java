@@ -27,6 +27,10 @@ public final class ShardWorkers {
     private static final MutationOptions NO_OPTIONS = MutationOptions.getDefaultInstance();
     private static final long LEASE_MS = 10_000;
     private static final long PAUSE_MS = 60_000;
+    /** How long a shard may be without a worker while it moves from one to another. */
+    private static final long HANDOVER_MS = 1_000;
+    /** How long the quorum may refuse writes after its leader is killed. A handover in progress waits for that. */
+    private static final long FAILOVER_MS = 2_000;
 
     private final MeshKitClient client;
     private final Fleet fleet;
@@ -80,22 +84,22 @@ public final class ShardWorkers {
         callInBatches(shardCount, i -> client.shards().upsertAsync(shard(i), NO_OPTIONS));
         awaitAllShardsHaveWorkers();
 
-        Report.Phase killPhase = beginPhase("killed a worker", LEASE_MS + 1_000);
+        Report.Phase killPhase = beginPhase("killed a worker", LEASE_MS + HANDOVER_MS);
         killPhase.departures.put(System.nanoTime(), "worker-1");
         fleet.kill("worker-1");
         awaitAllShardsHaveWorkers();
 
-        Report.Phase pausePhase = beginPhase("paused a worker for a minute", LEASE_MS + 1_000);
+        Report.Phase pausePhase = beginPhase("paused a worker for a minute", LEASE_MS + HANDOVER_MS);
         pausePhase.departures.put(System.nanoTime(), "worker-2");
         fleet.pause("worker-2", PAUSE_MS);
         pausePhase.joinedWorkers.add("worker-2");
         awaitAllShardsHaveWorkers();
 
-        Report.Phase restartPhase = beginPhase("restarted all, one by one", 1_000);
+        Report.Phase restartPhase = beginPhase("restarted all, one by one", HANDOVER_MS);
         // nodes() lists the longest-running workers first, so the second restart below gets the remaining ones.
         restart(restartPhase, fleet.nodes().subList(0, workerCount / 2));
         if (quorumDirectory != null) {
-            restartPhase = beginPhase("the same without the quorum's leader", 1_000);
+            restartPhase = beginPhase("the same without the quorum's leader", FAILOVER_MS + HANDOVER_MS);
             killLeader();
         }
         restart(restartPhase, fleet.nodes().subList(0, workerCount - 1 - workerCount / 2));
