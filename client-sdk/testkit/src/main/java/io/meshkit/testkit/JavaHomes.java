@@ -1,12 +1,15 @@
 package io.meshkit.testkit;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,7 +32,7 @@ final class JavaHomes {
 
     /**
      * Returns the installation from the system property, or else the first suitable one of this JVM,
-     * OMNIRELAY_JAVA_HOME and JAVA_HOME, or else the newest one installed.
+     * OMNIRELAY_JAVA_HOME, JAVA_HOME and the PATH, or else the newest one installed.
      *
      * @throws IOException if none is new enough
      */
@@ -49,6 +52,7 @@ final class JavaHomes {
                 preferredHomes.add(Path.of(home));
             }
         }
+        preferredHomes.addAll(onPath(Objects.requireNonNullElse(System.getenv("PATH"), "")));
         for (Path home : preferredHomes) {
             if (version(home) >= VERSION_MIN) {
                 return home;
@@ -75,6 +79,24 @@ final class JavaHomes {
             }
         }
         return newest;
+    }
+
+    /** Returns the installations whose {@code java} is in a directory of this search path, or is linked from one. */
+    static List<Path> onPath(String searchPath) {
+        List<Path> homes = new ArrayList<>();
+        for (String directory : searchPath.split(File.pathSeparator, -1)) {
+            for (String name : List.of("java", "java.exe")) {
+                try {
+                    homes.add(Path.of(directory, name)
+                            .toRealPath()
+                            .resolve("../..")
+                            .normalize());
+                } catch (IOException | InvalidPathException e) {
+                    // There is no such program in this directory.
+                }
+            }
+        }
+        return homes;
     }
 
     /** Lists the places where operating systems, version managers and build tools install Java. */

@@ -2,11 +2,14 @@ package io.meshkit.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class JavaHomesTest {
@@ -36,6 +39,31 @@ class JavaHomesTest {
         Path second = home("27", "JAVA_VERSION=\"27.0.1\"\n");
         assertThat(JavaHomes.newest(List.of(old))).isNull();
         assertThat(JavaHomes.newest(List.of(old, second, first))).isEqualTo(second);
+    }
+
+    private Path javaIn(String name) throws IOException {
+        return Files.createFile(
+                Files.createDirectories(directory.resolve(name).resolve("bin")).resolve("java"));
+    }
+
+    @Test
+    void onPath_findsHomesInOrder() throws Exception {
+        String searchPath = String.join(
+                File.pathSeparator,
+                javaIn("25").getParent().toString(),
+                directory.resolve("none").toString(),
+                javaIn("17").getParent().toString());
+        Path root = directory.toRealPath();
+        assertThat(JavaHomes.onPath(searchPath)).containsExactly(root.resolve("25"), root.resolve("17"));
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Creating a symbolic link needs a privilege on Windows.")
+    void onPath_followsLinks() throws Exception {
+        Path links = Files.createDirectory(directory.resolve("links"));
+        Files.createSymbolicLink(links.resolve("java"), javaIn("25"));
+        assertThat(JavaHomes.onPath(links.toString()))
+                .containsExactly(directory.toRealPath().resolve("25"));
     }
 
     @Test
