@@ -667,6 +667,19 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <!-- Writes target/bom.json, from which deploy/packages/steps/parts lists libraries and their licences. -->
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>${cyclonedx-maven-plugin.version}</version>
+          <configuration>
+            <outputFormat>json</outputFormat>
+            <includeLicenseText>true</includeLicenseText>
+            <includeBomSerialNumber>false</includeBomSerialNumber>
+            <skipAttach>true</skipAttach>
+            <skipNotDeployed>false</skipNotDeployed>
+          </configuration>
+        </plugin>
+        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>${maven-antrun-plugin.version}</version>

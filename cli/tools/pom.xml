@@ -92,7 +92,6 @@
             <!-- target/bom.json: what the distribution consists of, for deploy/packages. -->
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>${cyclonedx-maven-plugin.version}</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -101,11 +100,6 @@
                 </goals>
                 <configuration>
                   <projectType>application</projectType>
-                  <outputFormat>json</outputFormat>
-                  <includeLicenseText>true</includeLicenseText>
-                  <includeBomSerialNumber>false</includeBomSerialNumber>
-                  <skipAttach>true</skipAttach>
-                  <skipNotDeployed>false</skipNotDeployed>
                 </configuration>
               </execution>
             </executions>

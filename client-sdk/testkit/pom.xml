@@ -107,7 +107,16 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <target>
+              <target xmlns:if="ant:if">
+                <!-- A release lists the licences of these libraries. That needs bash and jq, which other builds do without. -->
+                <exec if:set="server.bom" executable="bash" dir="${maven.multiModuleProjectDirectory}" failonerror="true">
+                  <arg value="deploy/packages/steps/parts"/>
+                  <arg value="${server}"/>
+                  <arg value="${project.artifactId}"/>
+                  <arg value="${server.bom}"/>
+                </exec>
+                <!-- Its checksums would be wrong for the jars that are changed below. -->
+                <delete file="${server}/sbom.cdx.json"/>
                 <!-- Netty loads these from a directory, and else unpacks them at every start. -->
                 <unzip dest="${server}/native">
                   <fileset dir="${server}/lib" includes="netty-*-linux-*.jar"/>
@@ -168,4 +177,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <properties>
+        <server.bom>${project.build.directory}/bom.json</server.bom>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

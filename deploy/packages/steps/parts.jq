@@ -18,7 +18,7 @@ def jar: "\(.name)-\(.version)\(.purl | (capture("classifier=(?<it>[^&]+)") | "-
     licenses: [{expression: "GPL-2.0-only WITH Classpath-exception-2.0"}]}]
 | [.components[]["bom-ref"]] as $kept
 | .dependencies |= map(select(.ref | IN($kept[])) | .dependsOn = [.dependsOn[]? | select(IN($kept[]))])
-# In a package without the test tools, the command line is the module that depends on all others.
-| first(($top.name, "omnirelay-cli") as $wanted | .components[] | select(.name == $wanted)) as $root
+# In a package without the test tools, the command line is the module that depends on all others. In the testkit, the server is.
+| first(($top.name, "omnirelay-cli", "meshkit-server") as $wanted | .components[] | select(.name == $wanted)) as $root
 | .dependencies += [{ref: $whole, dependsOn: [$root["bom-ref"], ($runtime | select(IN($kept[])))]}]
 | del((.metadata.component, .components[]) | .licenses[]? | select(.license) | .license.text)
