@@ -2,6 +2,7 @@ package io.omnirelay.cli.common;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
@@ -157,9 +158,12 @@ public record ContextResolver(Path clientYaml, Source source) {
     }
 
     private String hint() {
-        return source == Source.DEFAULT
+        if (source != Source.DEFAULT) {
+            return "Specify the client.yaml of a quorum, or its directory, or a name from omnirelay context list.";
+        }
+        return Installation.ofProcess().hasServer()
                 ? "Start one with `omnirelay quorum up`, or select one with --context or " + VARIABLE + "."
-                : "Specify the client.yaml of a quorum, or its directory, or a name from omnirelay context list.";
+                : "Ask its administrator for a credential, and select that with --context or " + VARIABLE + ".";
     }
 
     /** Returns true if both paths refer to the same file, even through different links. */
