@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
         description = "Prints a completion script for a shell.",
         footer = {
             "",
-            "For example: source <(omnirelay completion bash)",
+            "In bash 4 or newer: source <(omnirelay completion bash)",
+            "In zsh: source <(omnirelay completion zsh)",
             "In PowerShell: omnirelay completion powershell | Out-String | Invoke-Expression"
         })
 final class CompletionCommand implements Callable<Integer> {
