@@ -33,12 +33,23 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run tools
+      # The reports compare a run with the earlier ones that these files record.
+      - uses: actions/cache/restore@v5
+        with:
+          path: jepsen-runs/*.jsonl
+          key: nightly-history-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: nightly-history-
       - run: .ci/nightly
         timeout-minutes: 340 # Leaves time to upload the reports.
         env:
           NIGHTLY_OUT: jepsen-runs/nightly
           NIGHTLY_PARTS: ${{ inputs.parts }}
           NIGHTLY_SEED: ${{ inputs.seed }}
+      - uses: actions/cache/save@v5
+        if: always()
+        with:
+          path: jepsen-runs/*.jsonl
+          key: nightly-history-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v7
         if: always()
         with:
