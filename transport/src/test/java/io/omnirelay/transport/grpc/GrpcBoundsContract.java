@@ -22,6 +22,8 @@ import io.omnirelay.test.v1.StreamingOutputRequest;
 import io.omnirelay.test.v1.StreamingOutputResponse;
 import io.omnirelay.transport.Bystander;
 import io.omnirelay.transport.TestPki;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +78,30 @@ interface GrpcBoundsContract extends GrpcUnderTest {
 
         assertThat(answer.nextCode()).isEqualTo(Status.Code.CANCELLED);
         assertThat(fixture().sawCancellation()).isTrue();
+    }
+
+    /** The requests together are larger than a connection's flow-control window. */
+    @Test
+    default void callsThatStayOpen_doNotBlockTheirConnection() throws Exception {
+        int count = 100;
+        fixture().cancelled.clear();
+        int before = fixture().hanging.get();
+        SimpleRequest request = SimpleRequest.newBuilder()
+                .setHang(true)
+                .setPayload(bytes(12_000))
+                .build();
+        List<ClientCall<SimpleRequest, SimpleResponse>> openCalls = new ArrayList<>();
+        try {
+            for (int i = 0; i < count; i++) {
+                openCalls.add(calls().newCall(InteropServiceGrpc.getUnaryCallMethod(), CallOptions.DEFAULT));
+                ClientCalls.asyncUnaryCall(openCalls.get(i), request, new AnswerRecorder<>());
+            }
+            Await.every(20).untilAsserted(() -> assertThat(fixture().hanging).hasValue(before + count));
+            blocking().emptyCall(InteropEmpty.getDefaultInstance());
+        } finally {
+            openCalls.forEach(call -> call.cancel("enough", null));
+        }
+        Await.until(() -> fixture().cancelled.size() >= count);
     }
 
     @Test

@@ -193,6 +193,9 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
             inputEnded = true;
             acquireInFlightSlot();
             input().endOfRequest();
+            // Netty returns a frame's bytes to the connection's flow-control window only at the next read. Without
+            // this one, calls that stay open, such as watches, would use up the window and block all other calls.
+            context().read();
         }
     }
 
