@@ -52,6 +52,9 @@ class CarelessClientIT {
 
     private static final long MIB = 1 << 20;
 
+    /** The longest flood takes about two minutes on two slow cores. */
+    private static final long HANG_MINUTES = 10;
+
     @TempDir
     Path directory;
 
@@ -146,7 +149,8 @@ class CarelessClientIT {
     private void whileTheBystanderWorks(Callable<Void> task) throws Exception {
         FutureTask<Void> running = new FutureTask<>(task);
         Thread.ofPlatform().daemon().start(running);
-        while (true) {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(HANG_MINUTES);
+        while (System.nanoTime() - deadline < 0) {
             try {
                 running.get(100, TimeUnit.MILLISECONDS);
                 return;
@@ -154,6 +158,8 @@ class CarelessClientIT {
                 bystander.work();
             }
         }
+        running.cancel(true);
+        throw new AssertionError("the client's calls have not ended after " + HANG_MINUTES + " minutes");
     }
 
     private void assertNodeIsWell() {
