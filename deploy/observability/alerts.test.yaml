@@ -608,3 +608,29 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"MeshkitClusterFail.*"})
         eval_time: 35m
         exp_samples: []
+
+  - name: the guard's alert says what is held, why and until when
+    interval: 1m
+    input_series:
+      - {series: 'meshkit_lease_expiry_guard_engaged{job="meshkit", instance="a"}', values: '1+0x10'}
+      - {series: 'meshkit_leases{job="meshkit", instance="a", state="held"}', values: '40+0x10'}
+      - {series: 'meshkit_lease_expiry_guard_end_timestamp_seconds{job="meshkit", instance="a"}', values: '3600+0x4 0+0x5'}
+    alert_rule_test:
+      - alertname: MeshkitExpiryGuardEngaged
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: meshkit, severity: critical}
+            exp_annotations:
+              summary: >-
+                The mass-expiry guard of meshkit is holding 40 overdue peers until
+                1970-01-01 01:00:00 +0000 UTC, because keep-alives have not been reaching the registry
+              runbook_url: docs/alerts.md#meshkitexpiryguardengaged
+      - alertname: MeshkitExpiryGuardEngaged
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {job: meshkit, severity: critical}
+            exp_annotations:
+              summary: >-
+                The mass-expiry guard of meshkit is holding 40 overdue peers until
+                they return or an operator releases it, because too many stopped renewing at once
+              runbook_url: docs/alerts.md#meshkitexpiryguardengaged

@@ -86,7 +86,12 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: So many peers of {{ $labels.job }} stopped sending keep-alives at once that the mass-expiry guard keeps them from expiring
+          summary: >-
+            The mass-expiry guard of {{ $labels.job }} is holding
+            {{ with printf "max(meshkit_leases{job=%q, state='held'})" $labels.job | query }}{{ . | first | value }}{{ end }} overdue peers until
+            {{ with printf "max(meshkit_lease_expiry_guard_end_timestamp_seconds{job=%q}) > 0" $labels.job | query -}}
+            {{ . | first | value | humanizeTimestamp }}, because keep-alives have not been reaching the registry
+            {{- else }}they return or an operator releases it, because too many stopped renewing at once{{ end }}
           runbook_url: docs/alerts.md#meshkitexpiryguardengaged
       - alert: MeshkitClusterFailedOver
         expr: sum by (job) (increase(meshkit_cluster_failovers_total[15m])) > 0

@@ -185,7 +185,7 @@ final class CachedService {
 
     /**
      * If no endpoint is left, keeps those that turned suspect (missed their keep-alives). They have probably lost only
-     * their connection to the registry.
+     * their connection to the registry. From feature level 5 on, the registry does this itself.
      */
     private ResolveServiceResponse withSuspects(ResolveServiceResponse response) {
         ResolveServiceResponse last = resolution.lastValue();

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * service. It prefers the caller's zone, then its region, then any peer, and widens the choice if all nearby peers are
  * overloaded. Of two random candidates it picks the less loaded. Thread-safe; it reads only a local cache and never
  * blocks.
+ *
+ * <p>If no peer is alive, it chooses among the suspect ones, as every other kind of discovery does.
  */
 public final class PeerPicker {
 
@@ -96,11 +98,9 @@ public final class PeerPicker {
     }
 
     private List<Peer> choose(List<Peer> allPeers) {
-        List<Peer> servingPeers = allPeers.stream()
-                .filter(peer -> peer.getStatus() == PeerStatus.PEER_STATUS_ALIVE
-                        && peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
-                .filter(peer -> transports.isEmpty() || endpointOf(peer).isPresent())
-                .toList();
+        List<Peer> alivePeers = inService(allPeers, PeerStatus.PEER_STATUS_ALIVE);
+        List<Peer> servingPeers =
+                alivePeers.isEmpty() ? inService(allPeers, PeerStatus.PEER_STATUS_SUSPECT) : alivePeers;
         Predicate<Peer> inSameZone = peer -> !zone.isEmpty() && peer.getZone().equals(zone) && matchesRegion(peer);
         Predicate<Peer> inSameRegion = peer -> !region.isEmpty() && matchesRegion(peer);
         Predicate<Peer> anywhere = peer -> true;
@@ -112,6 +112,14 @@ public final class PeerPicker {
                 .filter(healthyPeers -> !healthyPeers.isEmpty())
                 .findFirst()
                 .orElse(servingPeers);
+    }
+
+    private List<Peer> inService(List<Peer> allPeers, PeerStatus status) {
+        return allPeers.stream()
+                .filter(peer ->
+                        peer.getStatus() == status && peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
+                .filter(peer -> transports.isEmpty() || endpointOf(peer).isPresent())
+                .toList();
     }
 
     private boolean matchesRegion(Peer peer) {

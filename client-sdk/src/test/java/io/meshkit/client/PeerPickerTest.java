@@ -47,6 +47,8 @@ class PeerPickerTest {
         put(peer("c", "eu", "1").setAdminState(PeerAdminState.PEER_ADMIN_STATE_CORDONED));
         assertThat(ids(picker())).containsExactly("a");
         put(peer("a", "eu", "1").setStatus(PeerStatus.PEER_STATUS_LEFT));
+        assertThat(ids(picker())).as("a suspect peer is the last resort").containsExactly("b");
+        put(peer("b", "eu", "1").setStatus(PeerStatus.PEER_STATUS_LEFT));
         assertThat(picker().pick()).isEmpty();
     }
 

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.failover.FailoverMonitor;
+import io.meshkit.domain.failover.Renewals;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.FeatureGatedFields;
 import io.meshkit.domain.rows.PositionTokens;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Cluster a is active. Each of a, b and c has one peer with its own name, and the two others as its targets. */
 class AutomaticFailoverTest {
     private final Registry registry = new Registry().atNewestLevel();
-    private final FailoverMonitor monitor = new FailoverMonitor();
+    private final FailoverMonitor monitor = new FailoverMonitor(Renewals.UNKNOWN);
 
     @BeforeEach
     void createClusters() {

@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.DownReasons;
 import io.meshkit.domain.kernel.FeatureGatedFields;
 import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.DownReason;
 import io.meshkit.v1.FailoverMode;
 import io.meshkit.v1.FailoverPolicy;
@@ -98,6 +99,36 @@ class ServicesTest {
 
     private Stream<String> findings() {
         return resolve("", "").getFindingsList().stream().map(ServiceFinding::getMessage);
+    }
+
+    private static Cluster.Builder activeWithTarget(String id, String target) {
+        return Make.descriptor(id)
+                .setState(ClusterState.CLUSTER_STATE_ACTIVE)
+                .setFailoverPolicy(FailoverPolicy.newBuilder()
+                        .setMode(FailoverMode.FAILOVER_MODE_MANUAL)
+                        .addTargets(target));
+    }
+
+    @Test
+    void failoverTargets_rankOnlyTheServicesOfTheirCluster() {
+        given(Make.descriptor("west"), Make.descriptor("staging"), activeWithTarget("edge", "staging"));
+        given(peer("s").setClusterId("staging"), peer("w").setClusterId("west"));
+        assertThat(order("", "")).isEqualTo("s=0 w=0");
+
+        given(activeWithTarget("east", "west"), peer("e").setClusterId("east"), Make.leave("e", 0));
+        assertThat(order("", "")).isEqualTo("w=0 s=1 e=left");
+    }
+
+    @Test
+    void restrictedTarget_keepsItsPosition_onlyWhileTheServiceHasNoActiveCluster() {
+        Cluster.Builder west = Make.descriptor("west");
+        west.getMetaBuilder().putLabels("meshkit.io/restricted", "true");
+        given(west, Make.descriptor("staging"), activeWithTarget("east", "west"), activeWithTarget("edge", "staging"));
+        given(peer("s").setClusterId("staging"), peer("w").setClusterId("west"));
+        assertThat(order("", "")).isEqualTo("w=0 s=1");
+
+        given(peer("e").setClusterId("edge"));
+        assertThat(order("", "")).isEqualTo("e=0 s=1 w=2");
     }
 
     @Test

@@ -15,6 +15,7 @@ public enum Check {
     VERSION("Members should run different versions only during an upgrade."),
     REPLICATION("Only a region that follows the primary can take over from it."),
     FAILOVER("A cluster whose failover mode is automatic is expected to fail over without an operator."),
+    EXPIRY("Peers that the mass-expiry guard holds may be dead, and can still get calls."),
     RESTORE("Until a restore has finished, the registry refuses all other calls."),
     ACCESS("Somebody must be able to administer the registry."),
     ISOLATION("A limited credential must not get the traffic, the shards or the locks of other teams."),

@@ -11,6 +11,7 @@ import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.FailoverMode;
 import io.meshkit.v1.GetLeaseSummaryRequest;
+import io.meshkit.v1.GetLeaseSummaryResponse;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.ListActionPoliciesRequest;
 import io.meshkit.v1.ListClustersRequest;
@@ -39,7 +40,7 @@ public final class FailoverChecks {
     private final Session session;
     private final Map<String, Cluster> clustersById;
     private final FailoverRules rules;
-    private final long guardExpiriesMax;
+    private final GetLeaseSummaryResponse leases;
 
     private FailoverChecks(Session session, List<Cluster> clusters) {
         this.session = session;
@@ -53,12 +54,11 @@ public final class FailoverChecks {
                                 session.settings())
                         .records(ActionPolicy.class)
                         .toList());
-        this.guardExpiriesMax = session.client()
+        this.leases = session.client()
                 .call(
                         LeaseServiceGrpc.getGetLeaseSummaryMethod(),
                         GetLeaseSummaryRequest.getDefaultInstance(),
-                        session.settings())
-                .getGuardExpiriesMax();
+                        session.settings());
     }
 
     /**
@@ -162,12 +162,12 @@ public final class FailoverChecks {
                     "it has peers without a lease, which count as healthy even after they have died",
                     "register them with a lease, as mesh run and the SDK do");
         }
-        if (countsByLease.getOrDefault(true, 0L) > guardExpiriesMax) {
+        if (!leases.hasGuardHoldMax() && countsByLease.getOrDefault(true, 0L) > leases.getGuardExpiriesMax()) {
             return Check.FAILOVER.warning(
                     id,
-                    "it has more than " + guardExpiriesMax
+                    "it has more than " + leases.getGuardExpiriesMax()
                             + " peers, so the mass-expiry guard would prevent a failover if they all failed at once",
-                    "raise leases.expiry-guard-percent above this cluster's share of all peers");
+                    "finalize the upgrade to feature level 5, and leave leases.expiry-guard-hold-max-ms above 0");
         }
         return Check.FAILOVER.ok(id, "a target is ready to take over");
     }

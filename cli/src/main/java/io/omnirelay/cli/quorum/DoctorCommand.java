@@ -20,6 +20,7 @@ import io.omnirelay.cli.doctor.AddressChecks;
 import io.omnirelay.cli.doctor.CapacityChecks;
 import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
+import io.omnirelay.cli.doctor.ExpiryChecks;
 import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.doctor.Finding.Result;
@@ -203,6 +204,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 checkIssuers(session);
                 checkIsolation(session);
                 checkFailover(session);
+                checkExpiry(session);
             }
             return view.isServing();
         }
@@ -271,6 +273,14 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.addAll(FailoverChecks.check(session));
         } catch (RegistryException e) {
             findings.add(Check.FAILOVER.unknown("quorum", e.detail().getMessage()));
+        }
+    }
+
+    private void checkExpiry(Session session) {
+        try {
+            findings.add(ExpiryChecks.check(session.client().leases().summary()));
+        } catch (RegistryException e) {
+            findings.add(Check.EXPIRY.unknown("quorum", e.detail().getMessage()));
         }
     }
 

@@ -119,8 +119,7 @@ record TopView(TopSample sample, @Nullable TopSample previousSample) {
         if (report == null) {
             return "leases: not known";
         }
-        // A suspect lease has missed its TTL and is in its grace period. The guard is a safeguard that suspends expiry
-        // when unusually many leases lapse at once; "held" counts the leases that it keeps from expiring.
+        // A suspect lease has missed its TTL and is in its grace period.
         return "leases: " + report.getAlive() + " alive, " + report.getSuspect() + " suspect"
                 + (report.getGuardEngaged()
                         ? ", " + report.getHeld() + " HELD BY THE GUARD: omnirelay mesh leases status"

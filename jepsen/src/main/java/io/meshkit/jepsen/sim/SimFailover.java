@@ -2,6 +2,7 @@ package io.meshkit.jepsen.sim;
 
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.failover.FailoverMonitor;
+import io.meshkit.domain.failover.Renewals;
 import io.meshkit.v1.FailOverClusterRequest;
 import java.util.concurrent.TimeUnit;
 
@@ -13,7 +14,7 @@ final class SimFailover {
     private static final long DEADLINE_MS = 3_000;
 
     private final SimNode node;
-    private final FailoverMonitor monitor = new FailoverMonitor();
+    private final FailoverMonitor monitor = new FailoverMonitor(Renewals.UNKNOWN);
     private long requestCount;
 
     SimFailover(SimNode node) {

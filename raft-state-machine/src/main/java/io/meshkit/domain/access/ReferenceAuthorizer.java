@@ -9,7 +9,10 @@ import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.clusters.ClusterKind;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.leadership.Fencing;
 import io.meshkit.domain.ownership.OwnerEligibility;
 import io.meshkit.domain.rows.Tables;
@@ -63,11 +66,11 @@ import org.jspecify.annotations.Nullable;
  * request.
  */
 final class ReferenceAuthorizer {
-    private static final String RESTRICTED_LABEL = "meshkit.io/restricted";
 
     private static final List<RpcRule> USE_PEER = List.of(writeRule("RegisterPeer"), writeRule("UpdatePeer"));
     private static final List<RpcRule> READ_PEER = List.of(readRule("GetPeer"), readRule("ListPeers"));
     private static final List<RpcRule> READ_CLUSTER = List.of(readRule("GetCluster"), readRule("ListClusters"));
+    private static final List<RpcRule> PROMOTE_CLUSTER = List.of(writeRule("PromoteCluster"));
     private static final List<RpcRule> READ_LOCK =
             List.of(readRule("GetLeadership"), readRule("WatchLeaderships"), writeRule("Campaign"));
     private static final List<RpcRule> READ_SHARD =
@@ -113,8 +116,8 @@ final class ReferenceAuthorizer {
                                 .build());
             case CreateRebalancePlanRequest create -> checkPlan(create);
             case PutRebalancePolicyRequest put -> checkPolicy(put.getRebalancePolicy());
-            case CreateClusterRequest create -> checkDependencies(create.getCluster());
-            case UpdateClusterRequest update -> checkDependencies(update.getCluster());
+            case CreateClusterRequest create -> checkClusterReferences(create.getCluster());
+            case UpdateClusterRequest update -> checkClusterReferences(update.getCluster());
             case PutServiceRequest put -> checkService(put.getService());
             case SimulateShardsRequest simulate
             when simulate.getNodesCount() == 0 -> requireOnAllRecords("nodes", READ_PEER);
@@ -155,13 +158,34 @@ final class ReferenceAuthorizer {
             return;
         }
         Cluster cluster = CLUSTER.get(view, CLUSTER.ref(id));
-        if (cluster == null
-                || !cluster.getMeta().getLabelsOrDefault(RESTRICTED_LABEL, "").equals("true")) {
+        if (cluster == null || !ClusterKind.isRestricted(cluster)) {
             return;
         }
         Peer storedRecord = PEER.get(view, PEER.refOf(newRecord));
         if (storedRecord == null || !storedRecord.getClusterId().equals(id)) {
             requireOnRecord("peer.clusterId", CLUSTER.ref(id), READ_CLUSTER);
+        }
+    }
+
+    private void checkClusterReferences(Cluster newRecord) {
+        checkDependencies(newRecord);
+        if (FeatureLevel.of(StateRows.read(view)) >= FeatureLevel.LOCAL_RANKING) {
+            checkFailoverTargets(newRecord);
+        }
+    }
+
+    /** A restricted target can affect where another team's calls go, and so can its position among the targets. */
+    private void checkFailoverTargets(Cluster newRecord) {
+        Cluster storedRecord = CLUSTER.get(view, CLUSTER.refOf(newRecord));
+        List<String> storedIds = storedRecord == null
+                ? List.of()
+                : storedRecord.getFailoverPolicy().getTargetsList();
+        List<String> ids = newRecord.getFailoverPolicy().getTargetsList();
+        for (String id : ids) {
+            Cluster target = ids.indexOf(id) == storedIds.indexOf(id) ? null : CLUSTER.get(view, CLUSTER.ref(id));
+            if (target != null && ClusterKind.isRestricted(target)) {
+                requireOnRecord("cluster.failoverPolicy.targets", CLUSTER.ref(id), PROMOTE_CLUSTER);
+            }
         }
     }
 

@@ -75,6 +75,11 @@ public final class ClusterKind extends AbstractRecordKind<Cluster> {
         return new KeyWriter().tag(RowKeys.CLUSTERS_MONITORED).toBytes();
     }
 
+    /** Returns true if other records may refer to the cluster only with a permission on it. */
+    public static boolean isRestricted(Cluster cluster) {
+        return cluster.getMeta().getLabelsOrDefault("meshkit.io/restricted", "").equals("true");
+    }
+
     @Override
     public List<byte[]> indexKeys(Cluster cluster) {
         List<byte[]> keys = new ArrayList<>();

@@ -13,6 +13,7 @@ import io.meshkit.v1.Cluster;
 import io.meshkit.v1.FailOverClusterRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.StateRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +51,13 @@ public final class FailoverMonitor {
     /** A period without trouble. {@code restoredAtMs} identifies the last restore, recovery or forced failover. */
     private record StablePeriod(long term, long restoredAtMs, long sinceMs) {}
 
-    /** A running timer. It belongs to the promotion of the cluster that {@code failoverEpoch} identifies. */
-    private record Timer(long failoverEpoch, long sinceMs) {}
-
+    private final Renewals renewals;
     private @Nullable StablePeriod stablePeriod;
-    private TreeMap<String, Timer> timers = new TreeMap<>();
+    private TreeMap<String, FailoverTimer> timers = new TreeMap<>();
+
+    public FailoverMonitor(Renewals renewals) {
+        this.renewals = renewals;
+    }
 
     /** Returns true if any active cluster has automatic failover enabled. */
     public static boolean hasClusters(StoreView view) {
@@ -87,7 +90,7 @@ public final class FailoverMonitor {
         }
         boolean isStable = monotonicMs - stablePeriod.sinceMs() >= STABLE_MS_MIN;
         TargetSearch search = new TargetSearch(view, Math.max(wallMs, state.getTimeMs()), findings.blocked());
-        TreeMap<String, Timer> runningTimers = new TreeMap<>();
+        TreeMap<String, FailoverTimer> runningTimers = new TreeMap<>();
         for (String id : IndexScans.names(view, ClusterKind.monitoredPrefix())) {
             if (search.hasPeer(id, FailoverRules::isHealthy)) {
                 continue;
@@ -97,18 +100,32 @@ public final class FailoverMonitor {
             if (targetId == null) {
                 continue;
             }
-            Timer timer = timers.get(id);
-            if (timer == null || timer.failoverEpoch() != cluster.getFailoverEpoch()) {
-                timer = new Timer(cluster.getFailoverEpoch(), monotonicMs);
+            FailoverTimer timer = timers.get(id);
+            if (timer == null || timer.failoverEpoch != cluster.getFailoverEpoch()) {
+                timer = new FailoverTimer(
+                        cluster.getFailoverEpoch(), monotonicMs, search.hasPeer(id, this::stoppedRenewing));
             }
             runningTimers.put(id, timer);
-            long unhealthyMs = monotonicMs - timer.sinceMs();
+            Optional<String> delay = timer.checkTarget(
+                    targetId, condition -> search.hasPeer(targetId, healthyAnd(condition)), monotonicMs);
+            long unhealthyMs = monotonicMs - timer.sinceMs;
             if (isStable && unhealthyMs >= Times.ms(cluster.getFailoverPolicy().getUnhealthyFor())) {
-                findings.failovers().add(request(cluster, targetId, term, unhealthyMs));
+                delay.ifPresentOrElse(
+                        reason -> findings.blocked().put(id, reason),
+                        () -> findings.failovers().add(request(cluster, targetId, term, unhealthyMs)));
             }
         }
         timers = runningTimers;
         return findings;
+    }
+
+    private boolean stoppedRenewing(Peer peer) {
+        return peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT
+                && renewals.of(peer).wasRenewed();
+    }
+
+    private Predicate<Peer> healthyAnd(Predicate<Renewals.History> condition) {
+        return peer -> FailoverRules.isHealthyWithLease(peer) && condition.test(renewals.of(peer));
     }
 
     private static FailOverClusterRequest request(Cluster cluster, String targetId, long term, long unhealthyMs) {

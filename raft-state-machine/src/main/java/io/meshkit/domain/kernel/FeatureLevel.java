@@ -94,6 +94,15 @@ public final class FeatureLevel {
     /** A stored rejection counts against limits with a fixed size for its message and hint, whatever their wording. */
     public static final int FIXED_REJECTION_SIZE = 5;
 
+    /**
+     * The mass-expiry guard holds leases only around an outage of the registry, and for a limited time. Every kind of
+     * discovery falls back to the suspect peers of a service that has no others.
+     */
+    public static final int BOUNDED_HOLD = 5;
+
+    /** A cluster's failover targets rank only its own services, and a restricted target requires a permission. */
+    public static final int LOCAL_RANKING = 5;
+
     /** The highest level that this version supports. Levels 1 to 4 are released and must not change. */
     public static final int NEWEST = 5;
 

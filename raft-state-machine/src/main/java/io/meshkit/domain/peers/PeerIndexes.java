@@ -19,6 +19,7 @@ import io.meshkit.v1.PeerStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -80,6 +81,19 @@ public final class PeerIndexes {
         byte[] prefix = byRole(role).toBytes();
         try (Cursor cursor = view.scan(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
             return cursor.next();
+        }
+    }
+
+    /** Passes the id and the role of each peer that has one, without reading the records. Requires feature level 3. */
+    public static void forEachRole(StoreView view, BiConsumer<String, String> consumer) {
+        byte[] prefix = new KeyWriter().tag(RowKeys.PEERS_BY_ROLE).toBytes();
+        try (Cursor cursor = view.scan(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
+            while (cursor.next()) {
+                KeyReader key = new KeyReader(cursor.key());
+                key.tag();
+                String role = key.text();
+                consumer.accept(key.text(), role);
+            }
         }
     }
 

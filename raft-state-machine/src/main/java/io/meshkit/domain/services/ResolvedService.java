@@ -1,6 +1,7 @@
 package io.meshkit.domain.services;
 
 import io.meshkit.api.ServiceRules;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Service;
@@ -37,9 +38,11 @@ public final class ResolvedService {
     private final ClusterOrder clusters;
     private final SortedMap<String, String> holders;
     private final boolean nameTaken;
+    private final int featureLevel;
     private final ServiceProtocol protocol;
     private final List<ServiceInstance> servingInstances = new ArrayList<>();
     private final TreeMap<String, Exclusion> exclusions = new TreeMap<>();
+    private final ResolvedService withSuspects;
 
     /**
      * Why a peer receives no calls.
@@ -60,8 +63,10 @@ public final class ResolvedService {
             Collection<ServiceInstance> instances,
             ClusterOrder clusters,
             SortedMap<String, String> holders,
-            boolean nameTaken) {
+            boolean nameTaken,
+            int featureLevel) {
         this.service = service;
+        this.featureLevel = featureLevel;
         this.nameTaken = nameTaken;
         // Shard workers of all namespaces register under the same role, and so appear as one service. Keep a worker
         // that is labelled with another namespace only if it holds one of this service's shards.
@@ -69,7 +74,7 @@ public final class ResolvedService {
         this.instances = instances.stream()
                 .filter(instance -> !instance.inOtherNamespace() || holderPeerIds.contains(instance.peerId()))
                 .toList();
-        this.clusters = clusters;
+        this.clusters = featureLevel >= FeatureLevel.LOCAL_RANKING ? clusters.forService(this.instances) : clusters;
         this.holders = holders;
         this.protocol = commonProtocol();
         TreeSet<String> seenAddresses = new TreeSet<>();
@@ -81,6 +86,19 @@ public final class ResolvedService {
                 exclusions.put(instance.peerId(), exclusion);
             }
         }
+        List<ServiceInstance> fallback = serving("").isEmpty() ? ignoringSuspicion() : this.instances;
+        this.withSuspects = fallback.equals(this.instances)
+                ? this
+                : new ResolvedService(service, fallback, clusters, holders, nameTaken, featureLevel);
+    }
+
+    /** A subset with the weight 0 may still have available peers, and then does not need its suspect ones. */
+    private List<ServiceInstance> ignoringSuspicion() {
+        TreeSet<String> servedSubsets = new TreeSet<>();
+        servingInstances.forEach(instance -> servedSubsets.add(instance.subset()));
+        return instances.stream()
+                .map(instance -> servedSubsets.contains(instance.subset()) ? instance : instance.ignoringSuspicion())
+                .toList();
     }
 
     /**
@@ -158,16 +176,12 @@ public final class ResolvedService {
      * are.
      */
     public ResolvedService orWithSuspects() {
-        return serving("").isEmpty()
-                ? new ResolvedService(
-                        service,
-                        instances.stream()
-                                .map(ServiceInstance::ignoringSuspicion)
-                                .toList(),
-                        clusters,
-                        holders,
-                        nameTaken)
-                : this;
+        return withSuspects;
+    }
+
+    /** Returns what DNS and ResolveService answer. At older feature levels, only xDS falls back to suspect peers. */
+    public ResolvedService advertised() {
+        return featureLevel >= FeatureLevel.BOUNDED_HOLD ? withSuspects : this;
     }
 
     /** Returns true if DNS and Envoy's host-based routes resolve to this service. */
@@ -254,18 +268,18 @@ public final class ResolvedService {
             List<List<ServiceInstance>> priorities = priorities(serving(subset), client);
             for (int priority = 0; priority < priorities.size(); priority++) {
                 for (ServiceInstance instance : priorities.get(priority)) {
-                    endpoints.add(endpoint(instance).setPriority(priority).build());
+                    endpoints.add(endpointWithoutMessage(instance)
+                            .setPriority(priority)
+                            .build());
                 }
             }
         }
         for (ServiceInstance instance : instances) {
             Exclusion exclusion = exclusionOf(instance);
             if (exclusion != null) {
-                ServiceEndpoint.Builder endpoint = endpoint(instance).setLeftOut(exclusion.reason());
-                if (endpoint.hasDown()) {
-                    endpoint.getDownBuilder().clearMessage();
-                }
-                endpoints.add(endpoint.build());
+                endpoints.add(endpointWithoutMessage(instance)
+                        .setLeftOut(exclusion.reason())
+                        .build());
             }
         }
         return endpoints;
@@ -286,6 +300,14 @@ public final class ResolvedService {
     /** Returns the number of peers that stopped cleanly. */
     public int stoppedCount() {
         return (int) instances.stream().filter(ServiceInstance::stopped).count();
+    }
+
+    private static ServiceEndpoint.Builder endpointWithoutMessage(ServiceInstance instance) {
+        ServiceEndpoint.Builder endpoint = endpoint(instance);
+        if (endpoint.hasDown()) {
+            endpoint.getDownBuilder().clearMessage();
+        }
+        return endpoint;
     }
 
     private static ServiceEndpoint.Builder endpoint(ServiceInstance instance) {

@@ -144,7 +144,11 @@ public final class ServiceFindings {
         if (resolution.serving("").isEmpty()) {
             StringJoiner reasons = new StringJoiner(", ", " (", ")").setEmptyValue("");
             peerIdsByExclusion.forEach((exclusion, ids) -> reasons.add(exclusion.reason() + ": " + ids.size()));
-            add(SERVICE_FINDING_KIND_NO_ENDPOINTS, "no peer takes its calls" + reasons);
+            add(
+                    SERVICE_FINDING_KIND_NO_ENDPOINTS,
+                    resolution.advertised().serving("").isEmpty()
+                            ? "no peer takes its calls" + reasons
+                            : "no peer is available" + reasons + ", so the suspect ones still get its calls");
         }
         peerIdsByExclusion.forEach((exclusion, ids) -> {
             if (exclusion.finding() != null) {

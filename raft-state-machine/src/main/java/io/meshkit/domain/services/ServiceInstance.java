@@ -49,8 +49,8 @@ public record ServiceInstance(
                         subsets,
                         "",
                         healthy,
-                        null,
-                        false,
+                        down,
+                        stopped,
                         inOtherNamespace)
                 : this;
     }

@@ -62,7 +62,8 @@ public final class ServiceQueries {
         return new QueryResult.Answered(ResolveServiceResponse.newBuilder()
                 .setService(resolution.service())
                 .addAllFindings(ServiceFindings.diagnose(resolution))
-                .addAllEndpoints(resolution.endpoints(new Location(request.getRegion(), request.getZone())))
+                .addAllEndpoints(
+                        resolution.advertised().endpoints(new Location(request.getRegion(), request.getZone())))
                 .build());
     }
 }

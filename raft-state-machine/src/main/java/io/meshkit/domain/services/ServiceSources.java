@@ -3,6 +3,8 @@ package io.meshkit.domain.services;
 import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
 import io.meshkit.domain.clusters.ClusterKind;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.shards.ShardKind;
@@ -47,7 +49,8 @@ public final class ServiceSources {
                         instances,
                         clusters(view),
                         holders(view, selector.service().getShardNamespace()),
-                        dnsServiceName != null && !dnsServiceName.equals(name));
+                        dnsServiceName != null && !dnsServiceName.equals(name),
+                        FeatureLevel.of(StateRows.read(view)));
     }
 
     /** Passes a superset of the service's peers to the consumer: those in the selector's index, or else all peers. */

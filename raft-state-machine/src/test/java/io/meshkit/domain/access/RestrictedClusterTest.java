@@ -31,6 +31,35 @@ class RestrictedClusterTest {
     }
 
     @Test
+    void failoverTarget_needsTheRightToPromoteIt_unlessItKeepsItsPosition() {
+        try (Registry registry = registry(true)) {
+            Teams.grant(
+                    registry,
+                    SHOP,
+                    Binding.newBuilder().setId("own").setRole("mesh.operate").addClusters("open"));
+            assertThat(setTargets(registry, SHOP, "'edge'")).isEqualTo(ErrorCode.FORBIDDEN);
+
+            assertThat(setTargets(registry, ROOT, "'a', 'edge'")).isNull();
+            assertThat(setTargets(registry, SHOP, "'b', 'edge'")).isNull();
+            assertThat(setTargets(registry, SHOP, "'edge', 'b'")).isEqualTo(ErrorCode.FORBIDDEN);
+
+            Teams.grant(
+                    registry,
+                    SHOP,
+                    Binding.newBuilder().setId("more").setRole("mesh.operate").addClusters("edge"));
+            assertThat(setTargets(registry, SHOP, "'edge', 'b'")).isNull();
+        }
+    }
+
+    private static ErrorCode setTargets(Registry registry, Caller caller, String targets) {
+        return Teams.code(registry.mutate(
+                caller,
+                Teams.request("UpdateCluster options { change_ticket: 't' } update_mask { paths: 'failover_policy' }"
+                        + " cluster { id: 'open' failover_policy { mode: FAILOVER_MODE_MANUAL targets: [" + targets
+                        + "] } }")));
+    }
+
+    @Test
     void peer_cannotEnterWithoutARightToTheCluster() {
         try (Registry registry = registry(true)) {
             assertThat(register(registry, SHOP, "a", "edge")).isEqualTo(ErrorCode.FORBIDDEN);

@@ -40,9 +40,8 @@ final class LeasesSettings {
                             30,
                             0,
                             100,
-                            "Mass-expiry guard: if more than this share of the peers would expire within the guard's"
-                                    + " window, none expires until they are kept alive again or an operator releases"
-                                    + " the guard.")
+                            "Share of the peers that may stop renewing together before the mass-expiry guard keeps"
+                                    + " them from becoming suspect.")
                     .zeroMeans("no guard")
                     .reloadable(),
             number(
@@ -51,7 +50,7 @@ final class LeasesSettings {
                             10,
                             1,
                             1_000_000,
-                            "Number of peers that may always expire within the guard's window.")
+                            "Lower bound of leases.expiry-guard-percent, as a number of peers.")
                     .reloadable(),
             number(
                             "leases.expiry-guard-window-ms",
@@ -59,7 +58,19 @@ final class LeasesSettings {
                             30_000,
                             1_000,
                             3_600_000,
-                            "Window within which the" + " mass-expiry guard counts expiries.")
+                            "How long peers get to reconnect after an outage of the registry. An unlimited hold"
+                                    + " counts the expiries within this window.")
+                    .reloadable(),
+            number(
+                            "leases.expiry-guard-hold-max-ms",
+                            "ms",
+                            3_600_000,
+                            0,
+                            604_800_000,
+                            "How long the mass-expiry guard holds peers while no keep-alive reaches the registry."
+                                    + " Needs feature level 5.")
+                    .zeroMeans("an unlimited hold whenever too many peers stop renewing")
+                    .hazard("0: dead peers get calls and no cluster fails over until an operator acts")
                     .reloadable(),
             choice(
                             "leases.remove-left-peers",
@@ -84,6 +95,7 @@ final class LeasesSettings {
                 (int) values.number("leases.expiry-guard-percent"),
                 (int) values.number("leases.expiry-guard-count-min"),
                 values.number("leases.expiry-guard-window-ms"),
+                values.number("leases.expiry-guard-hold-max-ms"),
                 values.text("leases.remove-left-peers"),
                 values.number("leases.remove-left-peers-after-ms"));
     }

@@ -133,13 +133,14 @@ public record ServerConfig(
     public record Raft(
             boolean earlyElection, boolean links, RaftTimeouts timeouts, RaftLimits limits, SnapshotPolicy snapshots) {}
 
-    /** Lease expiry settings. The "guard" suspends expiry when too many peers would expire at once. */
+    /** Lease expiry settings. The "guard" delays expiry around an outage of the registry. */
     public record Leases(
             long suspectGraceMs,
             long checkpointIntervalMs,
             int guardPercent,
             int guardCountMin,
             long guardWindowMs,
+            long guardHoldMaxMs,
             String removeLeftPeers,
             long removeLeftPeersAfterMs) {}
 

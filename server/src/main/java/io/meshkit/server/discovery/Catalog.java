@@ -62,6 +62,7 @@ public final class Catalog {
     private final SetMultimap<String, String> recordsByNamespace = HashMultimap.create();
     private final Map<String, ServiceMembers> membersByRole = new HashMap<>();
     private ClusterOrder clusters = new ClusterOrder(List.of());
+    private int featureLevel;
     private volatile long revision;
 
     private record ServiceMembers(ServiceSelector selector, TreeMap<String, ServiceInstance> instances) {
@@ -81,9 +82,10 @@ public final class Catalog {
         return resolvedServices.get(name);
     }
 
-    /** Looks up a service by its lower-case DNS label. */
+    /** Returns the service with this lower-case DNS label, as DNS advertises it. */
     public @Nullable ResolvedService serviceInDns(String label) {
-        return byDnsName.get(label);
+        ResolvedService service = byDnsName.get(label);
+        return service == null ? null : service.advertised();
     }
 
     /** Returns all services, sorted by name. */
@@ -121,6 +123,7 @@ public final class Catalog {
                 Optional.ofNullable(SERVICE.get(view, SERVICE.ref(name))).ifPresent(record -> putRecord(view, record)));
         if (changes.rebuildAll || changes.clustersChanged) {
             clusters = ServiceSources.clusters(view);
+            featureLevel = StateMeta.featureLevel(view);
             changed.addAll(resolvedServices.keySet());
         }
         changes.namespaces.forEach(namespace -> changed.addAll(recordsByNamespace.get(namespace)));
@@ -230,7 +233,8 @@ public final class Catalog {
                         clusters,
                         ServiceSources.holders(
                                 view, members.selector().service().getShardNamespace()),
-                        isNameTaken(view, name));
+                        isNameTaken(view, name),
+                        featureLevel);
         ResolvedService previous =
                 current == null ? resolvedServices.remove(name) : resolvedServices.put(name, current);
         if (current != null && current.hasHostName()) {

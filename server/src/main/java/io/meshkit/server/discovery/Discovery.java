@@ -36,6 +36,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
     private final Object updateLock = new Object();
     private final Thread thread = Thread.ofPlatform().name("discovery").daemon().unstarted(this::run);
     private CatalogChanges changes = new CatalogChanges();
+    private int featureLevel;
     private volatile boolean active;
     private volatile Consumer<Set<String>> listener = names -> {};
 
@@ -72,6 +73,9 @@ public final class Discovery implements ApplyListener, AutoCloseable {
 
     private synchronized void recordChanges(Applied applied) {
         changes.record(applied);
+        // The rules of resolution depend on the feature level.
+        changes.clustersChanged |= applied.featureLevel() != featureLevel;
+        featureLevel = applied.featureLevel();
         if (!changes.isEmpty()) {
             notifyAll();
         }

@@ -5,14 +5,17 @@ import com.codahale.metrics.MetricRegistry;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.leases.HoldTexts;
 import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceFindings;
 import io.meshkit.domain.services.ServiceNames;
 import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.DownReason;
+import io.meshkit.v1.GetLeaseSummaryResponse;
 import io.meshkit.v1.GetServiceStatusRequest;
 import io.meshkit.v1.GetServiceStatusResponse;
+import io.meshkit.v1.Peer;
 import io.meshkit.v1.ServiceEndpoint;
 import io.meshkit.v1.ServiceFinding;
 import io.meshkit.v1.ServiceFindingKind;
@@ -25,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -34,7 +38,11 @@ import java.util.stream.Stream;
  * related metrics. Thread-safe.
  */
 public record ServiceStatuses(
-        String node, Catalog catalog, CatalogFreshness freshness, Supplier<Stream<ServiceClient>> clients) {
+        String node,
+        Catalog catalog,
+        CatalogFreshness freshness,
+        Supplier<Stream<ServiceClient>> clients,
+        Function<Deadline, GetLeaseSummaryResponse> leaseSummary) {
     private static final String KIND_PREFIX = "SERVICE_FINDING_KIND_";
     private static final int DOWN_ENDPOINTS_MAX = 1_000;
 
@@ -51,15 +59,18 @@ public record ServiceStatuses(
 
     public void register(MetricRegistry metrics) {
         // Compute once for all gauges of a scrape.
-        Supplier<List<ServiceStatus>> cachedStatuses =
-                Suppliers.memoizeWithExpiration(() -> statuses(""), Duration.ofSeconds(1));
+        Supplier<List<ServiceStatus>> cachedStatuses = Suppliers.memoizeWithExpiration(
+                () -> statuses("", GetLeaseSummaryResponse.getDefaultInstance()), Duration.ofSeconds(1));
         metrics.register(
                 "meshkit_services", (Gauge<Number>) () -> cachedStatuses.get().size());
         metrics.register("meshkit_service_endpoints", (Gauge<Number>) () -> cachedStatuses.get().stream()
                 .mapToLong(ServiceStatus::getEndpoints)
                 .sum());
         for (ServiceFindingKind kind : ServiceFindingKind.values()) {
-            if (kind != ServiceFindingKind.UNRECOGNIZED && kind.getNumber() > 0) {
+            // Only the leader knows what the guard holds, and it has metrics of its own for that.
+            if (kind != ServiceFindingKind.UNRECOGNIZED
+                    && kind.getNumber() > 0
+                    && kind != ServiceFindingKind.SERVICE_FINDING_KIND_EXPIRY_HELD) {
                 String label = kind.name().substring(KIND_PREFIX.length()).toLowerCase(Locale.ROOT);
                 metrics.register("meshkit_service_findings{kind=\"" + label + "\"}", (Gauge<Number>)
                         () -> cachedStatuses.get().stream()
@@ -75,7 +86,7 @@ public record ServiceStatuses(
 
     private Message getServiceStatus(String name, Deadline deadline) {
         freshness.confirm(deadline);
-        List<ServiceStatus> matchingStatuses = statuses(name);
+        List<ServiceStatus> matchingStatuses = statuses(name, leaseSummary.apply(deadline));
         if (matchingStatuses.isEmpty() && !name.isEmpty()) {
             throw new RegistryException(ServiceNames.notFound(name));
         }
@@ -86,7 +97,7 @@ public record ServiceStatuses(
     }
 
     /** Returns the status of the named service, or of all services if the name is empty. */
-    private List<ServiceStatus> statuses(String requestedName) {
+    private List<ServiceStatus> statuses(String requestedName, GetLeaseSummaryResponse leases) {
         Map<String, Integer> subscribers = new HashMap<>();
         Map<String, TreeMap<String, String>> refusals = new HashMap<>();
         clients.get().forEach(client -> {
@@ -118,12 +129,30 @@ public record ServiceStatuses(
                     .addAllDown(downEndpoints.toList())
                     .setEndpoints(resolution.serving().size())
                     .setClients(subscribers.getOrDefault(name, 0))
+                    .addAllFindings(holdFindings(resolution, leases))
                     .addAllFindings(ServiceFindings.diagnose(resolution));
             Optional.ofNullable(overlaps.get(name)).ifPresent(status::addFindings);
             Optional.ofNullable(refusals.get(name)).map(this::rejectionFinding).ifPresent(status::addFindings);
             statuses.add(status.build());
         }
         return statuses;
+    }
+
+    private List<ServiceFinding> holdFindings(ResolvedService resolution, GetLeaseSummaryResponse leases) {
+        if (!leases.getGuardEngaged()) {
+            return List.of();
+        }
+        List<String> roles = resolution.instances().stream()
+                .flatMap(instance -> catalog.peer(instance.peerId()).stream())
+                .map(Peer::getRole)
+                .filter(leases::containsHeldRoles)
+                .distinct()
+                .toList();
+        long count = roles.stream().mapToLong(leases::getHeldRolesOrThrow).sum();
+        return roles.isEmpty()
+                ? List.of()
+                : List.of(ServiceFindings.createFinding(
+                        ServiceFindingKind.SERVICE_FINDING_KIND_EXPIRY_HELD, HoldTexts.describe(leases, count, roles)));
     }
 
     private ServiceFinding rejectionFinding(TreeMap<String, String> reasons) {

@@ -1,133 +1,156 @@
 package io.meshkit.server.leases;
 
-import java.time.InstantSource;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.Set;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.leases.HoldTexts;
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.v1.LeaseRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mass-expiry guard, which stops peers (registered service instances) from expiring when too many of their leases
- * are due, that is, past their deadline, within one time window. The fault is then more likely in the registry or the
- * network than in the peers.
- *
- * <p>The guard disengages when the leases are renewed, or when an operator releases them and so lets them expire. Once
- * few enough leases are due, it stays engaged as long as renewals keep arriving, for at most one more window. Callers
- * must hold the {@code Lessor}'s lock.
+ * The mass-expiry guard, which keeps the registry's own outage from emptying service discovery. It asks each
+ * {@link Hold} that applies whether the lease of a peer may expire, and reports what is held. It is <i>engaged</i>
+ * while it holds any lease. Callers must hold the {@code Lessor}'s lock.
  */
 final class ExpiryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryGuard.class);
 
-    /** After this long without a renewal of a due lease, the remaining peers are considered dead. */
-    static final long RENEWAL_WAIT_MS = 5_000;
-
     private final Supplier<LeaseSettings> settings;
-    private final LeaseMetrics metrics;
-    private final InstantSource clock;
-    /** The expiry time of each lease that expired within the window, oldest first. */
-    private final LinkedHashMap<Long, Long> recentExpiries = new LinkedHashMap<>();
-    /** Leases that an operator has released from the guard. */
-    private final Set<Long> releasedLeases = new HashSet<>();
+    private final LeaseTable table;
+    private final NodeClock clock;
+    private final SilenceHold silence;
+    private final RecoveryHold recovery;
+    private final UnlimitedHold unlimited;
 
+    private int featureLevel;
     private String releaseReason = "";
-    private long engagedAtMs;
-    /** The last time at which more leases were due than may expire. */
-    private long limitExceededAtNanos;
-    /** The time until which the guard waits for more due leases to be renewed. */
-    private long awaitRenewalsUntilNanos;
+    private GuardStatus status = GuardStatus.IDLE;
 
-    ExpiryGuard(Supplier<LeaseSettings> settings, LeaseMetrics metrics, InstantSource clock) {
+    ExpiryGuard(
+            Supplier<LeaseSettings> settings,
+            LeaseTable table,
+            NodeClock clock,
+            LeaseClock leaseClock,
+            Supplier<Map<String, String>> rolesByPeer) {
         this.settings = settings;
-        this.metrics = metrics;
+        this.table = table;
         this.clock = clock;
+        this.silence = new SilenceHold(settings, table, leaseClock, rolesByPeer);
+        this.recovery = new RecoveryHold(settings);
+        this.unlimited = new UnlimitedHold(settings, table, leaseClock);
     }
 
-    /** Returns how many peers may expire within the window, given the total number of peers. */
-    long expiriesMax(int peerCount) {
-        LeaseSettings currentSettings = settings.get();
-        return currentSettings.guardPercent() == 0
-                ? Long.MAX_VALUE
-                : Math.max(currentSettings.guardCountMin(), (long) peerCount * currentSettings.guardPercent() / 100);
+    void setFeatureLevel(int level) {
+        featureLevel = level;
     }
 
-    /**
-     * Returns true if the due leases must not expire yet.
-     *
-     * @param peerCount the number of peers that have a lease
-     */
-    boolean blocksExpiry(Set<Long> dueLeases, int peerCount, long nowNanos) {
-        long windowNanos = TimeUnit.MILLISECONDS.toNanos(settings.get().guardWindowMs());
-        recentExpiries.values().removeIf(expiredAtNanos -> nowNanos - expiredAtNanos > windowNanos);
-        Set<Long> affectedLeases = new HashSet<>(dueLeases);
-        affectedLeases.removeAll(releasedLeases);
-        boolean hasUnreleasedDueLease = !affectedLeases.isEmpty();
-        affectedLeases.addAll(recentExpiries.keySet());
-        // Peers that expired within the window count towards the total, too.
-        int total = Math.max(peerCount, affectedLeases.size());
-        long max = expiriesMax(total);
-        boolean limitExceeded = affectedLeases.size() > max;
-        if (limitExceeded) {
-            limitExceededAtNanos = nowNanos;
+    /** Returns the longest hold, or 0 if there is no limit. */
+    long holdMaxMs() {
+        return featureLevel >= FeatureLevel.BOUNDED_HOLD ? settings.get().guardHoldMaxMs() : 0;
+    }
+
+    /** Returns true if the guard is enabled and its holds have a time limit. */
+    boolean isBounded() {
+        return settings.get().guardPercent() > 0 && holdMaxMs() > 0;
+    }
+
+    /** Updates the holds, and returns the overdue leases of peers that may expire now. */
+    List<HeldLease> expirableLeases() {
+        long nowNanos = clock.nanos();
+        List<Hold> holds = updateHolds(nowNanos);
+        List<HeldLease> expirable = new ArrayList<>(table.overduePeerLeases().values());
+        List<String> heldPeers = new ArrayList<>();
+        Hold reportedHold = null;
+        for (Hold hold : holds) {
+            Predicate<HeldLease> isHeld = lease -> !lease.released && hold.covers(lease, nowNanos);
+            expirable.stream().filter(isHeld).forEach(lease -> heldPeers.add(lease.row.getName()));
+            if (expirable.removeIf(isHeld) && reportedHold == null) {
+                reportedHold = hold;
+            }
         }
-        boolean awaitingRenewals = engagedAtMs > 0
-                && nowNanos - awaitRenewalsUntilNanos < 0
-                && nowNanos - limitExceededAtNanos < windowNanos;
-        boolean blocked = hasUnreleasedDueLease && (limitExceeded || awaitingRenewals);
-        if (blocked && engagedAtMs == 0) {
-            awaitRenewalsUntilNanos = nowNanos;
-            engagedAtMs = clock.millis();
-            LOG.error(
-                    "mass-expiry guard: {} of {} peers would expire at once, more than {}; none does until they are"
-                            + " kept alive again or an operator releases the guard",
-                    affectedLeases.size(),
-                    total,
-                    max);
-        } else if (!blocked && engagedAtMs > 0) {
-            engagedAtMs = 0;
-            LOG.warn("mass-expiry guard: no longer engaged");
+        report(reportedHold == null ? GuardStatus.IDLE : statusOf(reportedHold, heldPeers, nowNanos));
+        return expirable;
+    }
+
+    private List<Hold> updateHolds(long nowNanos) {
+        if (isBounded()) {
+            unlimited.reset();
+            silence.update(nowNanos);
+            return List.of(silence, recovery);
         }
-        metrics.setGuardEngaged(blocked);
-        return blocked;
+        unlimited.update();
+        return List.of(unlimited);
     }
 
-    /** Returns when the guard engaged, in Unix ms, or 0 if it is not engaged. */
-    long engagedAtMs() {
-        return engagedAtMs;
+    private GuardStatus statusOf(Hold hold, List<String> heldPeers, long nowNanos) {
+        long nowMs = clock.millis();
+        OptionalLong untilNanos = hold.untilNanos();
+        long untilMs =
+                untilNanos.isEmpty() ? 0 : nowMs + TimeUnit.NANOSECONDS.toMillis(untilNanos.getAsLong() - nowNanos);
+        return new GuardStatus(heldPeers, hold.reason(), status.isEngaged() ? status.sinceMs() : nowMs, untilMs);
     }
 
-    boolean isReleased(long leaseId) {
-        return releasedLeases.contains(leaseId);
-    }
-
-    void recordExpiry(long leaseId, long nowNanos) {
-        recentExpiries.remove(leaseId);
-        // A lease that an operator has released does not count towards the limit.
-        if (!releasedLeases.contains(leaseId)) {
-            recentExpiries.put(leaseId, nowNanos);
+    private void report(GuardStatus next) {
+        if (!next.reason().equals(status.reason())) {
+            LOG.warn(
+                    next.isEngaged()
+                            ? HoldTexts.describe("overdue peers", next.untilMs(), next.reason())
+                            : "the mass-expiry guard is no longer engaged");
         }
+        status = next;
+    }
+
+    GuardStatus status() {
+        return status;
+    }
+
+    /** Records the end of an outage of the registry, which the clause describes. */
+    void recordOutage(String outage) {
+        recovery.start(outage, clock.nanos());
+    }
+
+    KeepAliveHistory recordGrant(LeaseRow row) {
+        silence.recordContact(clock.nanos());
+        return KeepAliveHistory.granted(row, clock.nanos());
+    }
+
+    KeepAliveHistory inherit(LeaseRow row) {
+        return KeepAliveHistory.inherited(row, clock.nanos());
+    }
+
+    void recordKeepAlive(HeldLease lease) {
+        long nowNanos = clock.nanos();
+        lease.released = false;
+        lease.keepAlives.recordKeepAlive(nowNanos);
+        silence.recordContact(nowNanos);
     }
 
     /** Records that a due lease was renewed after all. */
-    void recordRenewal(long leaseId, long nowNanos) {
-        releasedLeases.remove(leaseId);
-        awaitRenewalsUntilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(RENEWAL_WAIT_MS);
+    void recordLateRenewal() {
+        unlimited.recordRenewal();
     }
 
-    void recordDeletion(long leaseId) {
-        releasedLeases.remove(leaseId);
+    void recordExpiry(HeldLease lease) {
+        unlimited.recordExpiry(lease);
     }
 
-    /** Lets the leases that the guard is blocking expire, and returns their number. */
-    int release(Set<Long> dueLeases, String reason) {
-        Set<Long> blockedLeases = engagedAtMs > 0 ? Set.copyOf(dueLeases) : Set.of();
-        releasedLeases.addAll(blockedLeases);
-        recentExpiries.keySet().removeAll(blockedLeases);
-        releaseReason = "released from the mass-expiry guard: " + reason;
-        LOG.warn("mass-expiry guard: {} leases are released: {}", blockedLeases.size(), reason);
-        return blockedLeases.size();
+    /** Lets the held leases expire, and returns their number. */
+    int release(String reason) {
+        if (status.isEngaged()) {
+            table.overduePeerLeases().values().forEach(lease -> lease.released = true);
+            silence.release();
+            recovery.release();
+            releaseReason = "released from the mass-expiry guard: " + reason;
+        }
+        LOG.warn("mass-expiry guard: {} leases are released: {}", status.peers().size(), reason);
+        return status.peers().size();
     }
 
     /** Returns the reason to record in the audit history when released leases expire. */
@@ -135,10 +158,10 @@ final class ExpiryGuard {
         return releaseReason;
     }
 
+    /** Forgets the leases. An outage is remembered, because it usually ends before they are loaded. */
     void clear() {
-        recentExpiries.clear();
-        releasedLeases.clear();
-        engagedAtMs = 0;
-        metrics.setGuardEngaged(false);
+        silence.reset(clock.nanos());
+        unlimited.reset();
+        status = GuardStatus.IDLE;
     }
 }

@@ -35,8 +35,14 @@ final class HeldLease {
     /** True if a command's outcome is unknown, so that the next keep-alive must go through the log. */
     boolean outcomeUnknown;
 
-    HeldLease(LeaseRow row, long nowNanos, long remainingNanos) {
+    /** True if an operator has released the lease from the mass-expiry guard since its last keep-alive. */
+    boolean released;
+
+    final KeepAliveHistory keepAlives;
+
+    HeldLease(LeaseRow row, KeepAliveHistory keepAlives, long nowNanos, long remainingNanos) {
         this.row = row;
+        this.keepAlives = keepAlives;
         this.deadlineNanos = nowNanos + remainingNanos;
         this.lastRefreshNanos = nowNanos;
     }
@@ -67,6 +73,11 @@ final class HeldLease {
         return nowNanos - deadlineNanos >= 0;
     }
 
+    /** Returns true if the TTL has passed, whether or not the peer has become suspect. */
+    boolean isOverdue(long nowNanos) {
+        return row.getSuspect() || isDue(nowNanos);
+    }
+
     boolean isIdle() {
         return pendingCommand == null && keepAlivesInProgress == 0;
     }
@@ -84,7 +95,7 @@ final class HeldLease {
 
     /**
      * Returns true if the lease must be expired or checkpointed now. For an overdue lease of a peer it returns false,
-     * because the mass-expiry guard, which keeps many peers from expiring at once, decides when that lease expires.
+     * because the mass-expiry guard decides when that lease expires.
      */
     boolean needsStep(long nowNanos, long checkpointIntervalNanos) {
         return isDue(nowNanos) ? !isPeer() : nowNanos - checkpointAt(checkpointIntervalNanos) >= 0;

@@ -1,5 +1,6 @@
 package io.meshkit.server.leases;
 
+import io.meshkit.domain.failover.Renewals;
 import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -36,11 +38,17 @@ final class HeldLeases {
 
     private final Supplier<LeaseSettings> settings;
     private final LeaseClock clock;
-    private final LeaseTable table = new LeaseTable();
+    private final LeaseTable table;
     private final ExpiryGuard guard;
     private final LeaseMetrics metrics;
 
-    HeldLeases(Supplier<LeaseSettings> settings, LeaseClock clock, ExpiryGuard guard, LeaseMetrics metrics) {
+    HeldLeases(
+            Supplier<LeaseSettings> settings,
+            LeaseClock clock,
+            LeaseTable table,
+            ExpiryGuard guard,
+            LeaseMetrics metrics) {
+        this.table = table;
         this.settings = settings;
         this.clock = clock;
         this.guard = guard;
@@ -86,18 +94,14 @@ final class HeldLeases {
                 term,
                 table.size() - suspectCount,
                 suspectCount,
-                isGuardEngaged() ? table.overduePeerLeases().size() : 0,
-                guard.engagedAtMs(),
-                guard.expiriesMax(table.peerLeaseCount()));
+                guard.status(),
+                settings.get().expiriesMax(table.peerLeaseCount()),
+                guard.holdMaxMs());
     }
 
-    boolean isGuardEngaged() {
-        return guard.engagedAtMs() > 0;
-    }
-
-    /** Lets the overdue peer leases expire although the guard is blocking them, at an operator's request. */
-    int releaseGuard(String reason) {
-        return guard.release(table.overduePeerLeases().keySet(), reason);
+    Renewals.History renewals(long id) {
+        HeldLease lease = table.get(id);
+        return lease == null ? Renewals.History.UNKNOWN : lease.keepAlives.forFailover(lease.isOverdue(clock.now()));
     }
 
     /**
@@ -132,7 +136,7 @@ final class HeldLeases {
 
     boolean needsDecision(List<HeldLease> scheduledLeases) {
         return scheduledLeases.stream().anyMatch(lease -> lease.needsStep(clock.now(), checkpointIntervalNanos()))
-                || mayExpireAnyPeer();
+                || !guard.expirableLeases().isEmpty();
     }
 
     /** Schedules every lease to be checked at the next tick. */
@@ -163,13 +167,6 @@ final class HeldLeases {
         return TimeUnit.MILLISECONDS.toNanos(settings.get().checkpointIntervalMs());
     }
 
-    private boolean mayExpireAnyPeer() {
-        boolean guardBlocks =
-                guard.blocksExpiry(table.overduePeerLeases().keySet(), table.peerLeaseCount(), clock.now());
-        return table.overduePeerLeases().values().stream()
-                .anyMatch(lease -> !guardBlocks || guard.isReleased(lease.id()));
-    }
-
     /** Decides which leases expire, and whose remaining time is written to the log. */
     Steps decide(List<HeldLease> scheduledLeases) {
         long now = clock.now();
@@ -193,16 +190,12 @@ final class HeldLeases {
             }
         }
         boolean anyReleased = false;
-        if (mayExpireAnyPeer()) {
-            boolean guardEngaged = isGuardEngaged();
-            for (HeldLease lease : List.copyOf(table.overduePeerLeases().values())) {
-                boolean isReleased = guard.isReleased(lease.id());
-                if (lease.isIdle() && lease.isDue(now) && (!guardEngaged || isReleased)) {
-                    anyReleased |= isReleased;
-                    guard.recordExpiry(lease.id(), now);
-                    leases.add(lease);
-                    steps.add(step(lease, LeaseStep.Kind.EXPIRE).build());
-                }
+        for (HeldLease lease : guard.expirableLeases()) {
+            if (lease.isIdle() && lease.isDue(now)) {
+                anyReleased |= lease.released;
+                guard.recordExpiry(lease);
+                leases.add(lease);
+                steps.add(step(lease, LeaseStep.Kind.EXPIRE).build());
             }
         }
         return new Steps(anyReleased ? guard.releaseReason() : "not kept alive in time", leases, steps);
@@ -238,24 +231,31 @@ final class HeldLeases {
 
     private void clearDue(HeldLease lease) {
         if (table.overduePeerLeases().remove(lease.id()) != null) {
-            guard.recordRenewal(lease.id(), clock.now());
+            guard.recordLateRenewal();
             table.schedule(lease, lease.nextCheckNanos(checkpointIntervalNanos()));
         }
     }
 
-    /** Updates the table for a lease row that was written to the store. */
-    void onLeaseWritten(LeaseRow row) {
+    /**
+     * Updates the table for a lease row in the store.
+     *
+     * @param startHistory called if the lease is not in the table yet
+     */
+    void onLeaseWritten(LeaseRow row, Function<LeaseRow, KeepAliveHistory> startHistory) {
         HeldLease lease = table.get(row.getId());
         long now = clock.now();
         if (lease == null) {
-            HeldLease newLease = table.add(row, now, remainingNanos(row));
-            newLease.lastRefreshNanos = now;
+            table.add(row, startHistory.apply(row), now, remainingNanos(row));
             return;
         }
         if (row.getGeneration() <= lease.row.getGeneration()) {
             return;
         }
         boolean becameSuspect = row.getSuspect() && !lease.row.getSuspect();
+        if (lease.row.getSuspect() && !row.getSuspect()) {
+            // The rest of the grace period must not be added to the time for which the peer gets calls.
+            lease.deadlineNanos = now;
+        }
         lease.row = row;
         if (becameSuspect) {
             metrics.recordSuspect();
@@ -279,7 +279,6 @@ final class HeldLeases {
         if (lease != null && lease.pendingCommand != null) {
             metrics.recordExpiry();
         }
-        guard.recordDeletion(id);
         table.remove(id);
     }
 

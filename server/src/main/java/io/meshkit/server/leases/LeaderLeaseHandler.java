@@ -1,5 +1,6 @@
 package io.meshkit.server.leases;
 
+import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -13,16 +14,22 @@ import io.meshkit.v1.ListLeasesRequest;
 import io.meshkit.v1.ListLeasesResponse;
 import io.meshkit.v1.ReleaseExpiryGuardRequest;
 import io.meshkit.v1.ReleaseExpiryGuardResponse;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Serves the lease RPCs on the Raft leader, by delegating to the {@link Lessor}, which tracks lease deadlines in
- * memory. Its expiry guard holds back expiries when too many peers would expire at once. On any other node, all methods
- * throw NO_LEADER. Thread-safe; {@link #keepAlive} and {@link #list} block.
+ * memory. On any other node, all methods throw NO_LEADER. Thread-safe; {@link #keepAlive} and {@link #list} block.
  */
 public final class LeaderLeaseHandler {
+    private static final int HELD_ROLES_MAX = 1_000;
+
     private final NodeId self;
     private final Lessor lessor;
     private final Consumer<List<Long>> requireOwnRegion;
@@ -74,11 +81,29 @@ public final class LeaderLeaseHandler {
                 .setHeld(counts.held())
                 .setGuardEngaged(counts.guardEngaged());
         if (counts.guardEngaged()) {
-            summary.setGuardEngagedAt(Timestamps.fromMillis(counts.guardEngagedAtMs()));
+            describeHold(counts.guard(), summary);
+        }
+        if (counts.guardHoldMaxMs() > 0) {
+            summary.setGuardHoldMax(Durations.fromMillis(counts.guardHoldMaxMs()));
         }
         // A disabled guard has no limit, which is reported as 2^53; larger numbers are not exact in JSON.
         return summary.setGuardExpiriesMax(Math.min(counts.guardExpiriesMax(), 1L << 53))
                 .build();
+    }
+
+    private void describeHold(GuardStatus guard, GetLeaseSummaryResponse.Builder summary) {
+        summary.setGuardEngagedAt(Timestamps.fromMillis(guard.sinceMs())).setGuardReason(guard.reason());
+        if (guard.untilMs() > 0) {
+            summary.setHeldUntil(Timestamps.fromMillis(guard.untilMs()));
+        }
+        Map<String, Long> countsByRole = guard.peers().stream()
+                .map(lessor.rolesByPeer()::get)
+                .filter(Objects::nonNull)
+                .collect(Collectors.groupingBy(role -> role, TreeMap::new, Collectors.counting()));
+        countsByRole.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .limit(HELD_ROLES_MAX)
+                .forEach(entry -> summary.putHeldRoles(entry.getKey(), entry.getValue()));
     }
 
     /** Releases the {@link ExpiryGuard}, so that the leases that it has held back expire. */

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * keep-alive, because the process was paused or no majority confirmed its leadership. No lease therefore expires
  * because the registry itself was unavailable.
  *
- * <p>A pause is noticed only when it is over; {@link #now} then steps back by its length. To detect pauses, a local
+ * <p>Such time is noticed only afterwards, so {@link #now} can step back a little. To detect pauses, a local
  * timer calls {@link #heartbeat} regularly. Thread-safe.
  */
 final class LeaseClock {
@@ -45,17 +45,23 @@ final class LeaseClock {
 
     /** Returns the lease time in nanoseconds since an arbitrary origin. */
     synchronized long now() {
+        // A keep-alive can come before the first heartbeat after a pause, and must not gain the length of the pause.
+        excludePause(processNanos.getAsLong());
         return nodeNanos.getAsLong() - excludedNanos;
     }
 
     /** Records a heartbeat, and excludes the time since the last one if the process was paused. */
     synchronized void heartbeat() {
         long now = processNanos.getAsLong();
+        excludePause(now);
+        lastHeartbeatNanos = now;
+        hasHeartbeat = true;
+    }
+
+    private void excludePause(long now) {
         if (hasHeartbeat && now - lastHeartbeatNanos > PAUSE_THRESHOLD_NANOS) {
             exclude(lastHeartbeatNanos + heartbeatIntervalNanos, now);
         }
-        lastHeartbeatNanos = now;
-        hasHeartbeat = true;
     }
 
     /** Forgets the last heartbeat, so that the gap until the next one does not count as a pause. */

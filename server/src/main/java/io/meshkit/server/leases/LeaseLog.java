@@ -13,6 +13,9 @@ public interface LeaseLog {
     /** Returns true if this member believes that it is the leader. */
     boolean isLeader();
 
+    /** Returns true if this member knows of a leader, which may be itself. */
+    boolean hasLeader();
+
     /** Returns this member's current Raft term, which never decreases. */
     long term();
 

@@ -25,7 +25,6 @@ public final class LeaseMetrics {
     private final Counter transitions;
     private final Buckets electionMs;
     private final Counter splitBrainAttempts;
-    private volatile boolean guardEngaged;
 
     public LeaseMetrics(MetricRegistry registry) {
         this.registry = registry;
@@ -34,7 +33,6 @@ public final class LeaseMetrics {
         this.transitions = registry.counter("mesh_leadership_transitions_total");
         this.electionMs = registry.register("mesh_leadership_election_duration_seconds", Buckets.elections());
         this.splitBrainAttempts = registry.counter("mesh_leadership_split_brain_total");
-        registry.register("meshkit_lease_expiry_guard_engaged", (Gauge<Number>) () -> guardEngaged ? 1 : 0);
     }
 
     /**
@@ -45,6 +43,10 @@ public final class LeaseMetrics {
         registerGauge("alive", counts, LeaseCounts::alive);
         registerGauge("suspect", counts, LeaseCounts::suspect);
         registerGauge("held", counts, LeaseCounts::held);
+        registry.register("meshkit_lease_expiry_guard_engaged", (Gauge<Number>)
+                () -> counts.get().guardEngaged() ? 1 : 0);
+        registry.register("meshkit_lease_expiry_guard_end_timestamp_seconds", (Gauge<Number>)
+                () -> counts.get().guard().untilMs() / 1_000);
     }
 
     private void registerGauge(String state, Supplier<LeaseCounts> counts, ToLongFunction<LeaseCounts> value) {
@@ -58,11 +60,6 @@ public final class LeaseMetrics {
 
     void recordExpiry() {
         expiredLeases.inc();
-    }
-
-    /** Records whether the {@link ExpiryGuard} is blocking a mass expiry of leases. */
-    void setGuardEngaged(boolean engaged) {
-        guardEngaged = engaged;
     }
 
     void recordApplied(Applied applied) {

@@ -18,6 +18,7 @@ import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.GetLeaseSummaryRequest;
+import io.meshkit.v1.GetLeaseSummaryResponse;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeaseRow;
@@ -98,7 +99,7 @@ public final class LeaseRpcHandlers {
                 (request, principal, deadline) -> list((ListLeasesRequest) request, principal, deadline));
         handlers.put(
                 NodeRpcHandlers.handlerKey(GetLeaseSummaryRequest.getDefaultInstance()),
-                (request, principal, deadline) -> summary((GetLeaseSummaryRequest) request, deadline));
+                (request, principal, deadline) -> summary(deadline));
         handlers.put(
                 NodeRpcHandlers.handlerKey(ReleaseExpiryGuardRequest.getDefaultInstance()),
                 (request, principal, deadline) ->
@@ -168,7 +169,9 @@ public final class LeaseRpcHandlers {
         }
     }
 
-    private Message summary(GetLeaseSummaryRequest request, Deadline deadline) {
+    /** Returns the leader's summary of the leases. */
+    public GetLeaseSummaryResponse summary(Deadline deadline) {
+        GetLeaseSummaryRequest request = GetLeaseSummaryRequest.getDefaultInstance();
         return callLeader(
                 deadline, leaderHandler::summary, (leader, timeoutMs) -> calls.summary(leader, request, timeoutMs));
     }

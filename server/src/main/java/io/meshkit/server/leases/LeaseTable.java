@@ -47,12 +47,11 @@ final class LeaseTable {
         return overduePeerLeases;
     }
 
-    HeldLease add(LeaseRow row, long nowNanos, long remainingNanos) {
-        HeldLease lease = new HeldLease(row, nowNanos, remainingNanos);
+    void add(LeaseRow row, KeepAliveHistory keepAlives, long nowNanos, long remainingNanos) {
+        HeldLease lease = new HeldLease(row, keepAlives, nowNanos, remainingNanos);
         leases.put(row.getId(), lease);
         peerLeaseCount += lease.isPeer() ? 1 : 0;
         schedule(lease, nowNanos);
-        return lease;
     }
 
     void remove(long id) {

@@ -3,7 +3,11 @@ package io.meshkit.server.leases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.failover.Renewals;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeaseRows;
+import io.meshkit.domain.peers.PeerIndexes;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.raft.ApplyListener;
@@ -14,13 +18,18 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.LeaseStatus;
+import io.meshkit.v1.Peer;
 import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.StateRow;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -50,9 +59,12 @@ public final class Lessor implements ApplyListener {
     private final LeaseMetrics metrics;
     private final Object tickLock = new Object();
     private final LeaseStepProposer proposer;
+    private volatile boolean lastBarrierFailed;
 
     // Guarded by this.
     private final HeldLeases trackedLeases;
+    private final ExpiryGuard guard;
+    private final OutageDetector outages;
 
     /** The term for which the leases have been loaded, or NO_TERM. */
     private long loadedTerm = NO_TERM;
@@ -77,7 +89,10 @@ public final class Lessor implements ApplyListener {
             LeaseMetrics metrics) {
         this.proposer = new LeaseStepProposer(log);
         this.clock = new LeaseClock(nodeClock::nanos, processNanos, TimeUnit.MILLISECONDS.toNanos(TICK_MS));
-        this.trackedLeases = new HeldLeases(settings, clock, new ExpiryGuard(settings, metrics, nodeClock), metrics);
+        LeaseTable table = new LeaseTable();
+        this.guard = new ExpiryGuard(settings, table, nodeClock, clock, this::rolesByPeer);
+        this.outages = new OutageDetector(guard::recordOutage);
+        this.trackedLeases = new HeldLeases(settings, clock, table, guard, metrics);
         this.metrics = metrics;
     }
 
@@ -101,9 +116,11 @@ public final class Lessor implements ApplyListener {
     private void processDueLeases() {
         long term = proposer.log().term();
         if (!proposer.log().isLeader()) {
+            observeAsFollower(proposer.log().hasLeader());
             unload();
             return;
         }
+        observeAsLeader();
         if (loadedTerm() != term) {
             load(term);
             return;
@@ -121,10 +138,42 @@ public final class Lessor implements ApplyListener {
         if (!confirmLeadership(proposer.log())) {
             return;
         }
+        // An outage may have ended during the barrier.
+        observeAsLeader();
         synchronized (this) {
             if (loadedTerm == term && proposer.log().term() == term) {
                 propose(term, trackedLeases.decide(scheduledLeases));
             }
+        }
+    }
+
+    private synchronized void observeAsFollower(boolean hasLeader) {
+        outages.forgetState();
+        if (hasLeader) {
+            outages.recordAvailable(clock.realNanos());
+        }
+    }
+
+    private void observeAsLeader() {
+        StateRow state;
+        try (StoreSnapshot snapshot = proposer.log().snapshot()) {
+            state = StateMeta.row(snapshot);
+        }
+        synchronized (this) {
+            guard.setFeatureLevel(FeatureLevel.of(state));
+            outages.recordState(state);
+            if (!lastBarrierFailed) {
+                outages.recordAvailable(clock.realNanos());
+            }
+        }
+    }
+
+    /** Reads the role of every peer that has one. */
+    Map<String, String> rolesByPeer() {
+        try (StoreSnapshot snapshot = proposer.log().snapshot()) {
+            Map<String, String> roles = new HashMap<>();
+            PeerIndexes.forEachRole(snapshot, roles::put);
+            return roles;
         }
     }
 
@@ -160,6 +209,7 @@ public final class Lessor implements ApplyListener {
     private CompletableFuture<Void> startReadBarrier(LeaseLog log) {
         long startNanos = clock.realNanos();
         return log.confirm(BARRIER_TIMEOUT_MS).whenComplete((done, failure) -> {
+            lastBarrierFailed = failure != null;
             if (failure != null) {
                 // Clients could not renew while there was no majority, so that time does not count against their
                 // leases.
@@ -185,6 +235,7 @@ public final class Lessor implements ApplyListener {
                 pendingProposals = HeldLeases.pendingProposals(leases);
                 renewals = propose(term, trackedLeases.extend(leases, arrivedNanos));
                 if (pendingProposals.isEmpty() && renewals.isEmpty()) {
+                    leases.forEach(guard::recordKeepAlive);
                     return ids.stream().map(trackedLeases::status).toList();
                 }
             }
@@ -209,9 +260,14 @@ public final class Lessor implements ApplyListener {
         }
     }
 
-    /** Returns true if this node manages the leases in the term, and the {@link ExpiryGuard} is not engaged. */
-    public synchronized boolean expiresLeasesIn(long term) {
-        return loadedTerm == term && !trackedLeases.isGuardEngaged();
+    /** Returns true if this node manages the leases in the term, and there is no {@link UnlimitedHold}. */
+    public synchronized boolean allowsFailoverIn(long term) {
+        return loadedTerm == term && (guard.isBounded() || !guard.status().isEngaged());
+    }
+
+    /** Returns what this leader knows about the keep-alives of the peer. */
+    public synchronized Renewals.History renewals(Peer peer) {
+        return guard.isBounded() ? trackedLeases.renewals(peer.getLease().getId()) : Renewals.History.UNKNOWN;
     }
 
     /** Returns statistics of the leases that this leader tracks. */
@@ -227,7 +283,7 @@ public final class Lessor implements ApplyListener {
      */
     public synchronized int releaseGuard(String reason) {
         requireLoadedTerm();
-        return trackedLeases.releaseGuard(reason);
+        return guard.release(reason);
     }
 
     /**
@@ -258,7 +314,7 @@ public final class Lessor implements ApplyListener {
                     return;
                 }
                 switch (write) {
-                    case WriteBatch.Put put -> onLeaseWritten(LeaseRows.parse(put.value()));
+                    case WriteBatch.Put put -> onLeaseWritten(LeaseRows.parse(put.value()), guard::recordGrant);
                     case WriteBatch.Delete delete -> onLeaseDeleted(LeaseRows.idOf(delete.key()));
                     // The next tick reloads the leases from the store.
                     case WriteBatch.DeleteRange range -> unload();
@@ -283,11 +339,11 @@ public final class Lessor implements ApplyListener {
         }
     }
 
-    private void onLeaseWritten(LeaseRow row) {
+    private void onLeaseWritten(LeaseRow row, Function<LeaseRow, KeepAliveHistory> startHistory) {
         if (RegionStates.isLeaseManagedElsewhere(region, row)) {
             return;
         }
-        trackedLeases.onLeaseWritten(row);
+        trackedLeases.onLeaseWritten(row, startHistory);
     }
 
     private void onLeaseDeleted(long id) {
@@ -306,6 +362,7 @@ public final class Lessor implements ApplyListener {
         synchronized (this) {
             updateRegion();
             unload();
+            guard.clear();
             loadingTerm = term;
         }
         boolean confirmed = confirmLeadership(proposer.log());
@@ -318,7 +375,7 @@ public final class Lessor implements ApplyListener {
                 if (loadingTerm == term && proposer.log().term() == term) {
                     rows.stream()
                             .filter(row -> !endedWhileLoading.contains(row.getId()))
-                            .forEach(this::onLeaseWritten);
+                            .forEach(row -> onLeaseWritten(row, guard::inherit));
                     loadedTerm = term;
                     LOG.info("managing {} leases in term {}", trackedLeases.size(), term);
                 }

@@ -27,6 +27,11 @@ public final class ReplicaLeaseLog implements LeaseLog {
     }
 
     @Override
+    public boolean hasLeader() {
+        return replica.leader().isPresent();
+    }
+
+    @Override
     public long term() {
         return replica.currentTerm();
     }

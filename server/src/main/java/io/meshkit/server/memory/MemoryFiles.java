@@ -51,7 +51,9 @@ public final class MemoryFiles {
                         "access.yaml", accessYaml(token),
                         "registry.yaml", registryYaml(identity, port),
                         "client.yaml", clientYaml(identity, port)));
-        return ServerConfig.load(directory.resolve("registry.yaml"), Map.of(), List.of());
+        // Tests advance the clock to make leases expire, which the guard would mistake for an outage.
+        return ServerConfig.load(
+                directory.resolve("registry.yaml"), Map.of(), List.of("leases.expiry-guard-percent=0"));
     }
 
     /** Writes files by name. They are not synced to the disk, because they last no longer than their directory. */

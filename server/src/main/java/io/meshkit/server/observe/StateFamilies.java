@@ -14,7 +14,7 @@ import java.util.List;
  * <p>In the help texts, the journal is the stored history of changes, and a scrub is a background check of the stored
  * data for corruption. Log time is the state machine's clock, taken from the Raft log. A scope is one leader election
  * of an application, and a guarded mutation carries its leader's fencing token. The mass-expiry guard delays the expiry
- * of leases when many would expire at once. A shard's holder is the worker that is processing it. "Their size" refers
+ * of leases around an outage of the registry. A shard's holder is the worker that is processing it. "Their size" refers
  * to the metric declared just before.
  */
 final class StateFamilies {
@@ -74,6 +74,9 @@ final class StateFamilies {
             counter("meshkit_lease_suspects_total", "Peers that the node, as the leader, has marked suspect."),
             counter("meshkit_lease_expiries_total", "Leases that the node, as the leader, has expired."),
             gauge("meshkit_lease_expiry_guard_engaged", "1 while the mass-expiry guard holds leases (leader only)."),
+            gauge(
+                    "meshkit_lease_expiry_guard_end_timestamp_seconds",
+                    "When the guard's hold ends, in Unix time; 0 without a hold or a limit (leader only)."),
             counter("meshkit_cluster_failovers_total", "Automatic failovers that the node has made as the leader."),
             gauge(
                     "meshkit_cluster_failovers_blocked",

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Fails clusters over automatically while this node is the Raft leader. The {@link FailoverMonitor} decides what to do.
  * This class resets it whenever the peers' records may be wrong through the registry's own fault: no majority confirms
- * this leader, the mass-expiry guard is engaged, or the process was paused. One thread calls {@link #step}.
+ * this leader, the process was paused, or the mass-expiry guard holds leases without a time limit. One thread calls
+ * {@link #step}.
  */
 public final class FailoverController {
     private static final Logger LOG = LoggerFactory.getLogger(FailoverController.class);
@@ -41,13 +42,14 @@ public final class FailoverController {
     private final Lessor lessor;
     private final NodeClock clock;
     private final Counter failovers;
-    private final FailoverMonitor monitor = new FailoverMonitor();
+    private final FailoverMonitor monitor;
     private volatile Map<String, String> blocked = Map.of();
     private long sleepMs = INTERVAL_MS;
 
     public FailoverController(Replica replica, Lessor lessor, NodeClock clock, MetricRegistry metrics) {
         this.replica = replica;
         this.lessor = lessor;
+        this.monitor = new FailoverMonitor(lessor::renewals);
         this.clock = clock;
         this.failovers = metrics.counter("meshkit_cluster_failovers_total");
         metrics.register("meshkit_cluster_failovers_blocked", (Gauge<Number>) () -> blocked.size());
@@ -74,7 +76,7 @@ public final class FailoverController {
 
     private void checkClusters() {
         long term = replica.currentTerm();
-        if (!lessor.expiresLeasesIn(term) || !hasClusters()) {
+        if (!lessor.allowsFailoverIn(term) || !hasClusters()) {
             reset();
             return;
         }
@@ -93,7 +95,7 @@ public final class FailoverController {
         blocked = findings.blocked();
         for (FailOverClusterRequest request : findings.failovers()) {
             // The guard may have engaged during the check.
-            if (lessor.expiresLeasesIn(term)) {
+            if (lessor.allowsFailoverIn(term)) {
                 propose(request);
             }
         }

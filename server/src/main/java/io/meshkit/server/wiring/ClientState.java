@@ -144,6 +144,7 @@ public record ClientState(
                 leases.checkpointIntervalMs(),
                 leases.guardPercent(),
                 leases.guardCountMin(),
-                leases.guardWindowMs());
+                leases.guardWindowMs(),
+                leases.guardHoldMaxMs());
     }
 }

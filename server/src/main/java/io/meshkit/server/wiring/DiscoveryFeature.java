@@ -36,7 +36,8 @@ final class DiscoveryFeature {
             int socketsMax = ConnectionLimits.of(node.config()).dnsSocketsMax();
             node.shutdownStack().add("DNS port", DnsServer.start(dns, socketsMax, catalog, freshness, node.metrics()));
         }
-        ServiceStatuses statuses = new ServiceStatuses(node.config().node(), catalog, freshness, xds::clients);
+        ServiceStatuses statuses =
+                new ServiceStatuses(node.config().node(), catalog, freshness, xds::clients, api.leases::summary);
         statuses.register(node.metrics());
         api.handlers.putAll(statuses.handlers());
         api.addStreams("xDS streams", xds.bind(), xds);

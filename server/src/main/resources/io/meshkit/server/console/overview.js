@@ -2,7 +2,7 @@
 
 import {html} from './lit-html.js';
 import {Answer} from './answer.js';
-import {ago, count, plural, who} from './format.js';
+import {ago, clock, count, plural, who} from './format.js';
 import {diskProblems, health, healthLabel, isDown} from './health.js';
 import {loadCharts, startSampling, stopSampling} from './load.js';
 import {wrongs} from './mesh.js';
@@ -16,6 +16,7 @@ const services = new Answer('meshkit/service-status');
 const capacity = new Answer('meshkit/capacity', 5000);
 const balance = new Answer('meshkit/rebalance', 10_000);
 const changes = new Answer('meshkit/audit:heads?descending=true&pageSize=8&outcome=applied');
+const leases = new Answer('meshkit/leases:summary');
 const probes = new Answer('omnirelay/control/probes', 5000);
 
 const records = kind => capacity.look()?.records.find(each => each.kind === kind)?.records;
@@ -27,6 +28,9 @@ const some = (list, draw, noun, href) => [
   ...(list.length > PER_KIND_MAX ? [html`<li class="more"><a href=${href}>and ${plural(list.length - PER_KIND_MAX, `more ${noun}`)}</a></li>`] : []),
 ];
 
+const hold = ({held, heldUntil, guardReason}) => item('suspect', link('services', {state: 'findings'}), 'The mass-expiry guard',
+    `is holding ${plural(held, 'overdue peer')} until ${heldUntil ? clock(heldUntil) : 'they return or an operator releases it'}${guardReason ? `, because ${guardReason}` : ''}`);
+
 function problems(live) {
   const {peers, clusters} = wrongs(live);
   const {status} = health;
@@ -37,6 +41,7 @@ function problems(live) {
     ...[...status?.warnings ?? [], status?.trouble, status && !status.ready && !isDown() && `${status.node} is not ready.`,
       status?.diskLow && `The disk of ${status.node} is nearly full.`].filter(Boolean)
         .map(warning => item('suspect', link('quorum'), 'The quorum', warning)),
+    ...(leases.look()?.guardEngaged ? [hold(leases.value)] : []),
     ...(probes.look()?.results ?? []).filter(each => each.state === 'failing').map(each => item('left', '', `Probe ${each.probe}`, each.message)),
     ...some((services.look()?.services ?? []).filter(each => each.findings.length).sort((a, b) => a.endpoints - b.endpoints),
         each => item(each.endpoints ? 'suspect' : 'left', link('services', {name: each.name}), each.name, each.findings[0].message),
@@ -123,7 +128,7 @@ function probeResults() {
 
 export default {
   title: 'Overview',
-  answers: [services, capacity, balance, changes, probes],
+  answers: [services, capacity, balance, changes, leases, probes],
   opened: startSampling,
   closed: stopSampling,
 

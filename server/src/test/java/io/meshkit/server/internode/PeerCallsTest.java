@@ -96,7 +96,7 @@ class PeerCallsTest {
         startServer(new LeaseNodeService(new LeaderLeaseHandler(
                 SERVER,
                 new Lessor(
-                        () -> new LeaseSettings(30_000, 5_000, 30, 10, 30_000),
+                        () -> new LeaseSettings(30_000, 5_000, 30, 10, 30_000, 3_600_000),
                         new ReplicaLeaseLog(replica),
                         NodeClock.system(),
                         System::nanoTime,

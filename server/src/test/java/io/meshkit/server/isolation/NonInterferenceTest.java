@@ -1,5 +1,6 @@
 package io.meshkit.server.isolation;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import com.google.common.collect.Sets;
@@ -7,6 +8,7 @@ import io.meshkit.options.Scope;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.rpc.Rpc;
 import io.meshkit.server.xds.AdsClient;
+import io.meshkit.v1.PeerStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,17 @@ class NonInterferenceTest {
 
             compare(one.get(), two.get(), log);
         }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void teamA_seesTheSameResolutionsExpiriesAndFailovers_withAndWithoutTeamB(long seed) {
+        List<Timeline.Moment> alone = Timeline.alone(seed);
+
+        assertThat(Timeline.besideTeamB(seed))
+                .zipSatisfy(alone, (actual, expected) -> assertThat(actual).isEqualTo(expected));
+        assertThat(alone.getLast().hasFailedOver()).isTrue();
+        assertThat(alone.getLast().statuses()).contains(PeerStatus.PEER_STATUS_LEFT);
     }
 
     private static void compare(Run one, Run two, NodeLog log) {

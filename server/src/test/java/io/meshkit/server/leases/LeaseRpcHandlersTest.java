@@ -41,7 +41,7 @@ class LeaseRpcHandlersTest {
     @AutoClose
     private final SimulatedLog log = new SimulatedLog();
 
-    private final SimulatedLog.Node leader = log.new Node(new LeaseSettings(4_000, 2_000, 30, 10, 30_000));
+    private final SimulatedLog.Node leader = log.new Node(new LeaseSettings(4_000, 2_000, 30, 10, 30_000, 3_600_000));
 
     @BeforeEach
     void grantALease() {

@@ -26,7 +26,7 @@ import net.jqwik.api.statistics.Statistics;
 
 /** Schedules of time, keep-alives, stops, lost majorities and failovers, as data. */
 class LessorProperties {
-    private static final LeaseSettings SETTINGS = new LeaseSettings(2_000, 1_000, 0, 1, 30_000);
+    private static final LeaseSettings SETTINGS = new LeaseSettings(2_000, 1_000, 0, 1, 30_000, 3_600_000);
     private static final long TTL_MS = 3_000;
 
     /** What happens next. */

@@ -28,8 +28,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Runs at the first feature level, where the guard's hold is unlimited. {@link ExpiryGuardTest} covers the newest. */
 class LessorTest {
-    private static final LeaseSettings SETTINGS = new LeaseSettings(4_000, 2_000, 30, 10, 30_000);
+    private static final LeaseSettings SETTINGS = new LeaseSettings(4_000, 2_000, 30, 10, 30_000, 3_600_000);
 
     private final SimulatedLog log = new SimulatedLog();
     private SimulatedLog.Node leader = log.new Node(SETTINGS);
@@ -327,7 +328,7 @@ class LessorTest {
         assertThat(counts.alive()).isEqualTo(40);
         assertThat(counts.guardExpiriesMax()).isEqualTo(12);
 
-        keepAliveFor(ExpiryGuard.RENEWAL_WAIT_MS + 1_000, leases.subList(0, 30));
+        keepAliveFor(UnlimitedHold.RENEWAL_WAIT_MS + 1_000, leases.subList(0, 30));
         assertThat(leader.lessor.counts().guardEngaged()).isFalse();
         assertThat(leader.lessor.counts().suspect()).isEqualTo(10);
         assertThat(status("p0")).isEqualTo(PeerStatus.PEER_STATUS_ALIVE);

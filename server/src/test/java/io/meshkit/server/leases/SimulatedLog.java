@@ -45,7 +45,7 @@ final class SimulatedLog implements AutoCloseable {
 
     /** One node's end of the log; it leads as long as the log's term is its own, or it has not heard of another. */
     final class Node implements LeaseLog {
-        final AdjustableClock clock = new AdjustableClock(new SuppliedClock(System::currentTimeMillis, () -> nanos));
+        final AdjustableClock clock = new AdjustableClock(new SuppliedClock(() -> nanos / 1_000_000, () -> nanos));
         final Lessor lessor;
         long believedTerm;
         boolean leads = true;
@@ -66,6 +66,11 @@ final class SimulatedLog implements AutoCloseable {
         @Override
         public boolean isLeader() {
             return leads;
+        }
+
+        @Override
+        public boolean hasLeader() {
+            return majority;
         }
 
         @Override
@@ -94,7 +99,7 @@ final class SimulatedLog implements AutoCloseable {
                     return;
                 }
                 settled.add(request);
-                outcome.complete(apply(Commands.wrap(request, ReplicaLeaseLog.PRINCIPAL)));
+                outcome.complete(apply(Commands.wrapAsSystem(request, ReplicaLeaseLog.PRINCIPAL)));
             };
             if (holdProposals) {
                 held.add(append);
@@ -133,6 +138,14 @@ final class SimulatedLog implements AutoCloseable {
             return (R) Commands.responsePrototype(command).getParserForType().parseFrom(outcome.getResponse());
         } catch (com.google.protobuf.InvalidProtocolBufferException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    void mutateAsSystem(Message request) {
+        CommandOutcome outcome =
+                apply(Commands.withRequestId(Commands.wrapAsSystem(request, "system:test"), "r-" + ++requests));
+        if (outcome.hasRejection()) {
+            throw new RegistryException(outcome.getRejection());
         }
     }
 

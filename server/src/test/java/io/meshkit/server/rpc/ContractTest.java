@@ -121,7 +121,7 @@ class ContractTest {
         all.putAll(new ScrubRpcHandlers(null).handlers());
         all.putAll(new ClockRepair(null, null, null, null).handlers());
         all.putAll(new AuthorityRpcHandlers(null, null, null, null).handlers());
-        all.putAll(new ServiceStatuses("n", null, null, null).handlers());
+        all.putAll(new ServiceStatuses("n", null, null, null, null).handlers());
         all.putAll(new ReportHandlers(null, null, null, null, null, null, null).handlers());
         return all;
     }

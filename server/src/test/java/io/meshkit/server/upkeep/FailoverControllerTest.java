@@ -31,8 +31,9 @@ class FailoverControllerTest {
     }
 
     @Test
-    void failover_waitsForTheMassExpiryGuard(@TempDir Path directory) throws Exception {
-        try (TestQuorum quorum = TestQuorum.inJvm(directory, 1, Map.of("leases", "{expiry-guard-count-min: 1}"));
+    void failover_waitsForAnUnlimitedHold(@TempDir Path directory) throws Exception {
+        try (TestQuorum quorum = TestQuorum.inJvm(
+                        directory, 1, Map.of("leases", "{expiry-guard-count-min: 1, expiry-guard-hold-max-ms: 0}"));
                 Rest rest = new Rest(quorum, "node-1")) {
             call(rest, "POST", "clusters", "{'cluster': {'id': 'b', 'region': 'r', 'owners': ['o'], 'ready': true}}");
             call(rest, "POST", "clusters", """

@@ -9,6 +9,7 @@ import io.envoyproxy.envoy.config.cluster.v3.Cluster;
 import io.envoyproxy.envoy.config.route.v3.RetryPolicy;
 import io.envoyproxy.envoy.config.route.v3.RouteAction;
 import io.envoyproxy.envoy.config.route.v3.RouteConfiguration;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.services.ClusterOrder;
 import io.meshkit.domain.services.Location;
 import io.meshkit.domain.services.ResolvedService;
@@ -26,7 +27,13 @@ class ServiceResourcesTest {
 
     private ServiceResources resources() {
         return new ServiceResources(
-                new ResolvedService(service.build(), List.of(), new ClusterOrder(List.of()), new TreeMap<>(), false),
+                new ResolvedService(
+                        service.build(),
+                        List.of(),
+                        new ClusterOrder(List.of()),
+                        new TreeMap<>(),
+                        false,
+                        FeatureLevel.NEWEST),
                 new ClientVariants());
     }
 

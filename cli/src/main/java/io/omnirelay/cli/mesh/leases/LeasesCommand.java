@@ -20,8 +20,7 @@ import picocli.CommandLine.ParentCommand;
 
 /**
  * {@code omnirelay mesh leases}: inspects and renews the leases of peers (service instances) and elected leaders. It
- * can also release the mass-expiry guard, which suspends expiry when many leases lapse at once, as in a network
- * partition.
+ * can also release the mass-expiry guard, which delays expiry around an outage of the registry.
  */
 @Command(
         name = "leases",

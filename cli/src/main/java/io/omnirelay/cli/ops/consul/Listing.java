@@ -109,7 +109,7 @@ final class Listing {
     private static Peer sketch(ServiceEndpoint endpoint) {
         return Peer.newBuilder()
                 .setId(endpoint.getPeerId())
-                .setStatus(endpoint.hasDown() ? PeerStatus.PEER_STATUS_LEFT : PeerStatus.PEER_STATUS_ALIVE)
+                .setStatus(isDown(endpoint) ? PeerStatus.PEER_STATUS_LEFT : PeerStatus.PEER_STATUS_ALIVE)
                 .setAdminState(PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
                 .setDown(endpoint.getDown())
                 .build();
@@ -122,7 +122,7 @@ final class Listing {
         Service service = instance.service();
         List<Check> checks = new ArrayList<>(List.of(NODE_CHECK));
         checks.addAll(instance.checks());
-        boolean isAlive = peer.getStatus() == PeerStatus.PEER_STATUS_ALIVE;
+        boolean isAlive = countsAsAlive(peer, endpoint);
         // Some clients, such as Fabio, ignore an instance without a check, so other peers always get this one.
         if (stored.isEmpty() || (!isAlive && instance.firstCritical().isEmpty())) {
             String output = isAlive ? "" : DownReasons.describe(peer.getDown());
@@ -146,6 +146,16 @@ final class Listing {
                         service.enableTagOverride(),
                         service.taggedAddresses()),
                 checks);
+    }
+
+    private static boolean isDown(ServiceEndpoint endpoint) {
+        return endpoint.hasDown() && !endpoint.getLeftOut().isEmpty();
+    }
+
+    /** The registry advertises a suspect peer if its service has no other. */
+    private static boolean countsAsAlive(Peer peer, ServiceEndpoint endpoint) {
+        return peer.getStatus() == PeerStatus.PEER_STATUS_ALIVE
+                || (peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT && endpoint.hasDown() && !isDown(endpoint));
     }
 
     private static Check check(String id, String name, String failure) {
@@ -174,8 +184,8 @@ final class Listing {
         }
         String reason = endpoint.getLeftOut();
         // Whether a peer is down is taken from its record alone, which has the checks that explain it.
-        if (peer.getStatus() != PeerStatus.PEER_STATUS_ALIVE
-                || endpoint.hasDown()
+        if (!countsAsAlive(peer, endpoint)
+                || isDown(endpoint)
                 || (isFromConsulApi && ADDRESS_REASON.matcher(reason).matches())) {
             return "";
         }

@@ -59,14 +59,18 @@ class ConsulApiTest {
     private static Agent agent;
 
     /** An agent's Consul API on a free port. */
-    private record Agent(ConsulApi api, int port) implements AutoCloseable {
+    record Agent(ConsulApi api, int port) implements AutoCloseable {
         static Agent start(MeshKitClient client, String name, String token) throws IOException {
+            return start(client, name, token, state);
+        }
+
+        static Agent start(MeshKitClient client, String name, String token, Path directory) throws IOException {
             InetSocketAddress address;
             try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 address = new InetSocketAddress(free.getInetAddress(), free.getLocalPort());
             }
             ConsulSettings settings = new ConsulSettings(
-                    address, token, "dc1", name, "10.0.0.1", Map.of(), state.resolve(name), null, "");
+                    address, token, "dc1", name, "10.0.0.1", Map.of(), directory.resolve(name), null, "");
             return new Agent(ConsulApi.start(client, settings, _ -> {}), address.getPort());
         }
 
