@@ -27,6 +27,7 @@ import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.replication.ReplicationKind;
 import io.meshkit.domain.services.ServiceKind;
 import io.meshkit.domain.shards.ShardKind;
+import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegistryRecord;
 import java.util.List;
 import java.util.Map;
@@ -108,12 +109,12 @@ public final class RecordKinds {
     }
 
     public static Map<String, String> labels(RegistryRecord record) {
-        return labels(ofName(activeField(record).getName()), unwrap(record));
+        return meta(record).getLabelsMap();
     }
 
     @SuppressWarnings("unchecked") // The kind was determined from the record.
-    private static <T extends Message> Map<String, String> labels(RecordKind<T> kind, Message record) {
-        return kind.meta((T) record).getLabelsMap();
+    public static RecordMeta meta(RegistryRecord record) {
+        return ((RecordKind<Message>) ofName(activeField(record).getName())).meta(unwrap(record));
     }
 
     /**

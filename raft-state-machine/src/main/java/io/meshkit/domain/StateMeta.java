@@ -7,6 +7,7 @@ import io.meshkit.domain.peers.PeerIndexes;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.shards.ShardLabelIndex;
+import io.meshkit.domain.usage.RecordAccounts;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
@@ -120,6 +121,7 @@ public final class StateMeta {
             PeerIndexes.backfill(
                     view, FeatureLevel.of(row), FeatureLevel.NEWEST, key -> batch.put(Tables.INDEX, key, Bytes.NONE));
             ShardLabelIndex.beginOffline(view, FeatureLevel.of(row), batch);
+            RecordAccounts.startRecount(batch);
             row = row.toBuilder()
                     .setFeatureLevel(FeatureLevel.NEWEST)
                     .setFeatureVersion(version)

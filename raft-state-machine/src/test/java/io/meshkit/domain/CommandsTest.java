@@ -19,6 +19,7 @@ import io.meshkit.v1.BackfillRequest;
 import io.meshkit.v1.BalanceShardsRequest;
 import io.meshkit.v1.Bootstrap;
 import io.meshkit.v1.CampaignRequest;
+import io.meshkit.v1.ChargeRecordsRequest;
 import io.meshkit.v1.Clusters;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CompactJournalRequest;
@@ -60,6 +61,7 @@ import io.meshkit.v1.RewindLogTimeRequest;
 import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.Services;
 import io.meshkit.v1.SetPeerLimitRequest;
+import io.meshkit.v1.SetStorageLimitsRequest;
 import io.meshkit.v1.SettleLeasesRequest;
 import io.meshkit.v1.Shards;
 import io.meshkit.v1.Snapshots;
@@ -86,6 +88,8 @@ class CommandsTest {
             RewindLogTimeRequest.getDescriptor(),
             MoveDeadlinesRequest.getDescriptor(),
             SetPeerLimitRequest.getDescriptor(),
+            SetStorageLimitsRequest.getDescriptor(),
+            ChargeRecordsRequest.getDescriptor(),
             IndexShardLabelsRequest.getDescriptor(),
             RecoverRequest.getDescriptor(),
             RaiseFeatureLevelRequest.getDescriptor(),

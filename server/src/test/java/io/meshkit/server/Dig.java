@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.util.List;
 
 /** BIND's dig, asking a port of this machine. */
-record Dig(int port) {
+public record Dig(int port) {
     /** Its output, with single blanks. */
-    String ask(String arguments) throws IOException, InterruptedException {
+    public String ask(String arguments) throws IOException, InterruptedException {
         Commands.Outcome dig =
                 Commands.tryRun(List.of(("dig -r @127.0.0.1 +time=20 -p " + port + " " + arguments).split(" ")), "");
         if (dig.output().startsWith("Cannot run program")) {
@@ -23,7 +23,7 @@ record Dig(int port) {
         return ask("+short " + question).lines().toList();
     }
 
-    void await(String question, String part) throws IOException, InterruptedException {
+    public void await(String question, String part) throws IOException, InterruptedException {
         Await.every(50).until(() -> ask(question), answer -> answer.contains(part));
     }
 }

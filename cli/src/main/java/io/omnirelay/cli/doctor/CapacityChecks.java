@@ -2,6 +2,7 @@ package io.omnirelay.cli.doctor;
 
 import io.meshkit.v1.GetCapacityResponse;
 import io.meshkit.v1.RecordCapacity;
+import io.meshkit.v1.StorageUsage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,6 +27,9 @@ public final class CapacityChecks {
         capacity.getRecordsList().stream()
                 .filter(CapacityChecks::isNearlyFull)
                 .forEach(kind -> findings.add(warning(kind)));
+        findings.addAll(checkUsage(capacity.getRecordBytes(), "for records", "limits.principal-record-bytes-max"));
+        findings.addAll(checkUsage(
+                capacity.getJournalBytes(), "of the journal per hour", "limits.principal-journal-bytes-per-hour"));
         if (findings.isEmpty()) {
             findings.add(Check.CAPACITY.ok("quorum", "there is room for more records"));
         }
@@ -38,6 +42,17 @@ public final class CapacityChecks {
                             + " leases.remove-left-peers to true on every node"));
         }
         return findings;
+    }
+
+    private static List<Finding> checkUsage(StorageUsage usage, String purpose, String setting) {
+        return usage.getPrincipalsList().stream()
+                .filter(each -> 100 * each.getBytes() >= WARNING_PERCENT * usage.getBytesMax())
+                .map(each -> Check.CAPACITY.warning(
+                        "quorum",
+                        each.getPrincipal() + " uses " + Quantity.formatBytes(each.getBytes()) + " of its "
+                                + Quantity.formatBytes(usage.getBytesMax()) + " " + purpose,
+                        "have it store less, or raise " + setting + " on every node"))
+                .toList();
     }
 
     private static boolean isNearlyFull(RecordCapacity kind) {

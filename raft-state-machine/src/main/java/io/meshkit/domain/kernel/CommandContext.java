@@ -8,6 +8,8 @@ import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.usage.RecordAccounts;
+import io.meshkit.domain.usage.StorageCharges;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
@@ -416,6 +418,18 @@ public final class CommandContext {
 
     List<EncodedChange> encodedChanges() {
         return stagedChanges.all();
+    }
+
+    /** Charges the staged changes to principals. Returns an error if the caller may not store them, otherwise null. */
+    @Nullable
+    ErrorDetail chargeStorage() {
+        return counters.featureLevel >= FeatureLevel.STORAGE_CHARGES && createsRevision()
+                ? new StorageCharges(this, overlay, encodedChanges()).charge()
+                : null;
+    }
+
+    public RecordAccounts recordAccounts() {
+        return new RecordAccounts(overlay);
     }
 
     /** Stages a row that is stored alongside a record, in any table. */

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.domain.rows.JournalRows;
+import io.meshkit.domain.usage.StoredChange;
 import io.meshkit.v1.RecordChange;
 import java.io.IOException;
 import java.util.Arrays;
@@ -27,7 +28,8 @@ record EncodedChange(
         byte[] encodedKindAndName,
         int recordFieldNumber,
         byte @Nullable [] before,
-        byte @Nullable [] after) {
+        byte @Nullable [] after)
+        implements StoredChange {
 
     static <T extends Message> EncodedChange of(
             RecordRef<T> ref,

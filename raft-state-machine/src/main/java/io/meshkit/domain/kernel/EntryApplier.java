@@ -299,6 +299,10 @@ public final class EntryApplier {
             CommandOutcome outcome = switch (runHandler(context, request)) {
                 case Reply.Rejected(ErrorDetail error) -> rejected(error);
                 case Reply.Accepted accepted -> {
+                    ErrorDetail storageError = context.chargeStorage();
+                    if (storageError != null) {
+                        yield rejected(storageError);
+                    }
                     MutationResult.Builder result = Outcomes.result(options, accepted)
                             .setDryRun(true)
                             .setChanged(context.hasChanges())
@@ -416,9 +420,9 @@ public final class EntryApplier {
      */
     private Evaluation accept(CommandContext context, Request<?> request, Reply.Accepted accepted, Budget budget) {
         boolean changed = context.createsRevision();
-        ErrorDetail storageError = changed ? null : checkOutcomeQuota(request);
+        ErrorDetail storageError = changed ? context.chargeStorage() : checkOutcomeQuota(request);
         if (storageError != null) {
-            return Evaluation.notStored(rejected(storageError));
+            return refuseToStore(request, storageError);
         }
         long revision = changed ? context.nextRevision() : context.counters().revision;
         // A no-op reports the revision of its record's last change. Once records are replicated (lastModRevision > 0),
@@ -458,6 +462,11 @@ public final class EntryApplier {
                 OutcomeAccount.freeBytes(context.encodedChanges().size()));
     }
 
+    /** OVERLOADED invites a retry with the same request id, so it must not be stored as the outcome. */
+    private Evaluation refuseToStore(Request<?> request, ErrorDetail error) {
+        return error.hasRetryDelay() ? Evaluation.notStored(rejected(error)) : reject(request, error);
+    }
+
     /** Merges the command's staged changes into those of the entry. */
     private void commitStaged(CommandContext context) {
         overlay.merge(context.overlay());
@@ -485,6 +494,10 @@ public final class EntryApplier {
                 .requestApproval(trialContext.checks().matchedPolicies(), context);
         if (error != null) {
             return reject(request, error);
+        }
+        error = context.chargeStorage();
+        if (error != null) {
+            return refuseToStore(request, error);
         }
         MutationResult.Builder result = Outcomes.result(trialContext.options(), accepted)
                 .setEtag("")

@@ -103,6 +103,9 @@ public final class FeatureLevel {
     /** A cluster's failover targets rank only its own services, and a restricted target requires a permission. */
     public static final int LOCAL_RANKING = 5;
 
+    /** Records and journal entries are charged to principals, and the record of an election has a size limit. */
+    public static final int STORAGE_CHARGES = 5;
+
     /** The highest level that this version supports. Levels 1 to 4 are released and must not change. */
     public static final int NEWEST = 5;
 

@@ -71,6 +71,9 @@ public final class Restoration {
         overlay.clear(KeyRange.tag(Tables.RECORDS, kind.tag()));
         indexTags.forEach(tag -> overlay.clear(KeyRange.tag(Tables.INDEX, tag)));
         resetCount(kind.name());
+        if (counters.featureLevel >= FeatureLevel.STORAGE_CHARGES) {
+            context.recordAccounts().clear();
+        }
     }
 
     /** Ends all leases. */
@@ -161,6 +164,9 @@ public final class Restoration {
         overlay.put(Tables.RECORDS, ref.key(), Bytes.of(record));
         kind.indexKeys(record, counters.featureLevel).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
         counters.adjustCount(kind.name(), 1);
+        if (counters.featureLevel >= FeatureLevel.STORAGE_CHARGES) {
+            context.recordAccounts().startRecount();
+        }
         // A record with an origin is replicated between regions. Track the highest revision that any region has
         // assigned.
         if (kind.meta(record).hasOrigin()) {

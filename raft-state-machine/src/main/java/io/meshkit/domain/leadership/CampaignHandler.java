@@ -5,6 +5,7 @@ import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordHandler;
@@ -20,6 +21,7 @@ import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeadershipCandidate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,13 +94,13 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
                 : current.toBuilder();
         if (updatedScope.getLeaderId().isEmpty() || updatedScope.getLeaderId().equals(request.getCandidateId())) {
             Elections.elect(context, updatedScope, candidate);
-            return Decision.put(updatedScope.build());
+            return putIfItFits(context, current, updatedScope.build());
         }
         int queueIndex = queueIndexOf(updatedScope, request.getCandidateId());
         if (queueIndex >= 0) {
             LeadershipCandidate queuedCandidate = updatedScope.getCandidates(queueIndex);
             updatedScope.setCandidates(queueIndex, candidate.toBuilder().setQueuedAt(queuedCandidate.getQueuedAt()));
-            return Decision.put(updatedScope.build());
+            return putIfItFits(context, current, updatedScope.build());
         }
         if (!request.getQueue()) {
             return Decision.refuse(Errors.precondition(
@@ -112,7 +114,32 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
                             + " already",
                     "try again when some have left"));
         }
-        return Decision.put(updatedScope.addCandidates(candidate).build());
+        return putIfItFits(
+                context, current, updatedScope.addCandidates(candidate).build());
+    }
+
+    /** Only labels can make the record large, so a campaign that adds none is accepted even beyond the limit. */
+    private static Decision<Leadership> putIfItFits(
+            CommandContext context, @Nullable Leadership current, Leadership updated) {
+        boolean fits = context.featureLevel() < FeatureLevel.STORAGE_CHARGES
+                || updated.getSerializedSize() <= DomainLimits.LEADERSHIP_BYTES_MAX
+                || (current != null && labelChars(updated) <= labelChars(current));
+        return fits
+                ? Decision.put(updated)
+                : Decision.refuse(Errors.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "scope " + updated.getScope() + " would take " + updated.getSerializedSize()
+                                + " bytes with its candidates, and the limit is " + DomainLimits.LEADERSHIP_BYTES_MAX,
+                        "give the candidates fewer or shorter labels"));
+    }
+
+    private static long labelChars(Leadership scope) {
+        return Stream.concat(
+                        Stream.of(scope.getLeaderLabelsMap()),
+                        scope.getCandidatesList().stream().map(LeadershipCandidate::getLabelsMap))
+                .flatMap(labels -> labels.entrySet().stream())
+                .mapToLong(label -> label.getKey().length() + label.getValue().length())
+                .sum();
     }
 
     private static int queueIndexOf(Leadership.Builder scope, String candidate) {

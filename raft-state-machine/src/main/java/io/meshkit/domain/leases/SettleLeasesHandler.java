@@ -17,6 +17,7 @@ import io.meshkit.domain.leadership.Elections;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.usage.StorageCharges;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -131,7 +132,7 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
                 } else if (lease.getKind().equals(WORKER.name())) {
                     RecordRef<Worker> ref = WORKER.ref(lease.getName());
                     context.remove(ref, requireRecord(context, WORKER, ref));
-                } else if (lease.getSuspect()) {
+                } else if (lease.getSuspect() || !getsGracePeriod(context, lease)) {
                     setPeerStatus(context, lease, PeerStatus.PEER_STATUS_LEFT);
                 } else {
                     context.putLease(
@@ -142,6 +143,12 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("an unchecked step: " + step);
         }
         return true;
+    }
+
+    /** Keep-alives are never refused, so a peer that is always late could otherwise fill the journal without limit. */
+    private static boolean getsGracePeriod(CommandContext context, LeaseRow lease) {
+        return context.featureLevel() < FeatureLevel.STORAGE_CHARGES
+                || !StorageCharges.isOwnerOverLimit(context, PEER.ref(lease.getName()));
     }
 
     private static void setPeerStatus(CommandContext context, LeaseRow lease, PeerStatus status) {

@@ -3,6 +3,7 @@ package io.meshkit.domain.upkeep;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Dedupe;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.peers.PeerIndexes;
 import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.domain.records.UpkeepHandler;
@@ -10,7 +11,9 @@ import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.shards.ShardLabelIndex;
 import io.meshkit.domain.time.DeadlineCorrector;
 import io.meshkit.domain.time.RewindHandler;
+import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.v1.ChargeRecordsRequest;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.IndexShardLabelsRequest;
@@ -20,12 +23,13 @@ import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RemoveLeftPeersRequest;
 import io.meshkit.v1.SetPeerLimitRequest;
+import io.meshkit.v1.SetStorageLimitsRequest;
 import java.util.List;
 
 /**
  * Handles the internal maintenance commands that only the Raft leader proposes. They install the key that signs page
  * cursors, compact the journal (the change history), remove expired approvals and departed peers, and build the shard
- * label index. Others set the peer limit, repair the state machine's clock, audit a configuration reload, and raise the
+ * label index. Others set limits, repair the state machine's clock, audit a configuration reload, and raise the
  * feature level (the replicated number that enables new behaviour) after an upgrade.
  *
  * <p>Each handler consists of a request type, a validation, which may be empty, and an action. {@code RewindHandler}
@@ -59,6 +63,12 @@ public final class UpkeepHandlers {
                         SetPeerLimitRequest.getDefaultInstance(),
                         UpkeepHandlers::check,
                         (context, request) -> context.setPeerLimit(request.getPeersMax())),
+                UpkeepHandler.accepting(
+                        SetStorageLimitsRequest.getDefaultInstance(), StorageLimits::check, StorageLimits::set),
+                UpkeepHandler.accepting(
+                        ChargeRecordsRequest.getDefaultInstance(),
+                        (request, check) -> {},
+                        (context, request) -> context.recordAccounts().continueRecount()),
                 new RewindHandler(),
                 UpkeepHandler.accepting(
                         MoveDeadlinesRequest.getDefaultInstance(),
@@ -115,6 +125,11 @@ public final class UpkeepHandlers {
             PeerIndexes.backfill(context.view(), context.featureLevel(), request.getLevel(), context::putIndexRow);
             ShardLabelIndex.begin(context, request.getLevel());
             Dedupe.onFeatureLevelRaised(context, request.getLevel());
+            if (context.featureLevel() < FeatureLevel.STORAGE_CHARGES
+                    && request.getLevel() >= FeatureLevel.STORAGE_CHARGES) {
+                context.recordAccounts().startRecount();
+                context.recordAccounts().continueRecount();
+            }
             context.raiseFeatureLevel(request.getLevel(), request.getVersion());
         }
     }

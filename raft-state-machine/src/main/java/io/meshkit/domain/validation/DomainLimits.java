@@ -94,6 +94,10 @@ public record DomainLimits(
     public static final long LEASE_TTL_MS_MAX = 86_400_000;
     /** Candidates that wait in one leader election. */
     public static final int LEADERSHIP_CANDIDATES_MAX = 64;
+
+    /** The size of an election's record with its queue, which every change writes to the journal twice. */
+    public static final int LEADERSHIP_BYTES_MAX = 128 << 10;
+
     /** Lease changes in one command; bounds the size of its audit entry. */
     public static final int LEASE_STEPS_MAX = 128;
     /** Leases that one call can renew or query. */

@@ -3,6 +3,7 @@ package io.meshkit.server.config;
 import static io.meshkit.server.config.Setting.number;
 import static io.meshkit.server.config.Setting.toggle;
 
+import io.meshkit.domain.usage.StorageLimits;
 import io.omnirelay.transport.http3.Http3Options;
 import java.util.List;
 
@@ -83,6 +84,23 @@ final class LimitsSettings {
                             "Peers that the registry holds. It holds twice as many leases, and four times as many"
                                     + " certificates. The leader's setting applies, and the quorum stores it.")
                     .zeroMeans("keep the quorum's limit, which is 100,000 at first")
+                    .reloadable(),
+            number(
+                            "limits.principal-record-bytes-max",
+                            "bytes",
+                            StorageLimits.DEFAULTS.recordBytesMax(),
+                            1 << 20,
+                            StorageLimits.BYTES_MAX,
+                            "Size of the records that one principal may store. The leader's setting applies.")
+                    .reloadable(),
+            number(
+                            "limits.principal-journal-bytes-per-hour",
+                            "bytes",
+                            0,
+                            ServerConfig.Limits.JOURNAL_BYTES_PER_HOUR_MIN,
+                            StorageLimits.BYTES_MAX,
+                            "Bytes that one principal may add to the journal per hour. The leader's setting applies.")
+                    .zeroMeans("a quarter of journal.bytes-max, and at least 16 MiB")
                     .reloadable(),
             number(
                     "limits.streams-per-connection-max",
@@ -168,7 +186,9 @@ final class LimitsSettings {
                 (int) values.number("limits.session-frame-calls-max"),
                 values.number("limits.idle-timeout-ms"),
                 values.number("limits.peers-max"),
-                (int) values.number("limits.handshakes-per-address"));
+                (int) values.number("limits.handshakes-per-address"),
+                values.number("limits.principal-record-bytes-max"),
+                values.number("limits.principal-journal-bytes-per-hour"));
     }
 
     static Http3Options readHttp3Options(ResolvedSettings values, List<String> problems) {

@@ -1,5 +1,7 @@
 package io.meshkit.server.config;
 
+import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.SnapshotPolicy;
@@ -115,7 +117,21 @@ public record ServerConfig(
             int sessionFrameCallsMax,
             long idleTimeoutMs,
             long peersMax,
-            int handshakesPerAddress) {}
+            int handshakesPerAddress,
+            long principalRecordBytesMax,
+            long principalJournalBytesPerHour) {
+        /** The largest journal entry must fit. */
+        static final long JOURNAL_BYTES_PER_HOUR_MIN = 2 * Budget.CHANGED_BYTES_MAX;
+
+        /** Returns what each principal may store in a registry with this journal. */
+        public StorageLimits forPrincipals(Journal journal) {
+            long share = journal.bytesMax() == 0
+                    ? StorageLimits.BYTES_MAX
+                    : Math.clamp(journal.bytesMax() / 4, JOURNAL_BYTES_PER_HOUR_MIN, StorageLimits.BYTES_MAX);
+            return new StorageLimits(
+                    principalRecordBytesMax, principalJournalBytesPerHour == 0 ? share : principalJournalBytesPerHour);
+        }
+    }
 
     /**
      * The transport policy from this node's configuration.

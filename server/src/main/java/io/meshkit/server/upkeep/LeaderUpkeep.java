@@ -11,6 +11,8 @@ import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.shards.ShardLabelIndex;
 import io.meshkit.domain.time.DeadlineCorrector;
+import io.meshkit.domain.usage.RecordAccounts;
+import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.clock.CheckedClock;
@@ -21,6 +23,7 @@ import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.ChargeRecordsRequest;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.IndexShardLabelsRequest;
@@ -68,6 +71,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     private final Supplier<JournalRetention> retention;
     private final Supplier<PeerRetention> peerRetention;
     private final LongSupplier peersMax;
+    private final Supplier<StorageLimits> storageLimits;
     private final SeedAccessRequest seed;
     private final RestoreFile accessRestoreFile;
     private final LongSupplier intervalMs;
@@ -92,6 +96,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             Supplier<JournalRetention> retention,
             Supplier<PeerRetention> peerRetention,
             LongSupplier peersMax,
+            Supplier<StorageLimits> storageLimits,
             SeedAccessRequest seed,
             RestoreFile accessRestoreFile,
             LongSupplier intervalMs,
@@ -102,6 +107,7 @@ public final class LeaderUpkeep implements AutoCloseable {
         this.retention = retention;
         this.peerRetention = peerRetention;
         this.peersMax = peersMax;
+        this.storageLimits = storageLimits;
         this.seed = seed;
         this.accessRestoreFile = accessRestoreFile;
         this.intervalMs = intervalMs;
@@ -206,6 +212,10 @@ public final class LeaderUpkeep implements AutoCloseable {
                         .setPeersMax(limit)
                         .build();
             }
+            if (StateMeta.featureLevel(view) >= FeatureLevel.STORAGE_CHARGES
+                    && !storageLimits.get().equals(StorageLimits.read(view))) {
+                return storageLimits.get().toRequest();
+            }
             // settledMillis excludes recent forward jumps of the clock, so that a wrong clock deletes nothing.
             OptionalLong keepFrom = retention.get().keepFrom(view, clock.settledMillis());
             if (keepFrom.isPresent()) {
@@ -215,6 +225,10 @@ public final class LeaderUpkeep implements AutoCloseable {
             }
             if (ShardLabelIndex.needsStep(view)) {
                 return IndexShardLabelsRequest.getDefaultInstance();
+            }
+            if (RecordAccounts.isRecounting(view)
+                    && StateMeta.checkNotRestoring(view).isEmpty()) {
+                return ChargeRecordsRequest.getDefaultInstance();
             }
             // Finally, remove expired approvals, or else a batch of peers that left long ago.
             return ExpiredApprovals.exist(view, clock.millis() - CLOCK_SLACK_MS)

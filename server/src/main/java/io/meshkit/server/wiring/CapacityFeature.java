@@ -34,6 +34,9 @@ final class CapacityFeature {
                         node.liveNumber(
                                 "limit on peers",
                                 currentConfig -> currentConfig.limits().peersMax()),
+                        liveConfig.value(
+                                "limits on stored bytes",
+                                currentConfig -> currentConfig.limits().forPrincipals(currentConfig.journal())),
                         node.principals().hasAdmin()
                                 ? node.principals().seed()
                                 : SeedAccessRequest.getDefaultInstance(),
@@ -53,7 +56,8 @@ final class CapacityFeature {
                 config.dataDirectory(),
                 featureContext.admission,
                 featureContext.clientState.hub()::watchers,
-                () -> liveConfig.get().watch().watchersMax());
+                () -> liveConfig.get().watch().watchersMax(),
+                node.clock());
         featureContext.handlers.putAll(capacity.handlers());
     }
 }

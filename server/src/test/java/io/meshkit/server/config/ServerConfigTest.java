@@ -3,6 +3,7 @@ package io.meshkit.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.SnapshotPolicy;
@@ -34,8 +35,9 @@ class ServerConfigTest {
                 .containsExactly(new ServerConfig.Member("node-1", "127.0.0.1", 9440, 9441, 9442, 9443));
         assertThat(config.limits())
                 .isEqualTo(new ServerConfig.Limits(
-                        1 << 20, 10_000, 3_000, 1_000, 64L << 20, 10_000, 10_000, 256, 8_192, 1_024, 256, 60_000, 0,
-                        0));
+                        1 << 20, 10_000, 3_000, 1_000, 64L << 20, 10_000, 10_000, 256, 8_192, 1_024, 256, 60_000, 0, 0,
+                        2L << 30, 0));
+        assertThat(config.limits().forPrincipals(config.journal())).isEqualTo(StorageLimits.DEFAULTS);
         assertThat(config.raft())
                 .as("what the replica itself takes for the default")
                 .isEqualTo(new ServerConfig.Raft(

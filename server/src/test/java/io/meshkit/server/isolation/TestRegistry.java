@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A registry in this process, with real ports and TLS. Its wall time moves only when a test moves it. */
-final class TestRegistry implements AutoCloseable {
+public final class TestRegistry implements AutoCloseable {
     /** Every RPC that clients may call, including those of the compatible API. */
     static final List<Rpc> RPCS = Contract.all().stream()
             .flatMap(service -> service.getMethods().stream())
@@ -75,7 +75,7 @@ final class TestRegistry implements AutoCloseable {
     }
 
     /** @param text in protobuf's text format */
-    static Message request(Rpc rpc, String text) {
+    public static Message request(Rpc rpc, String text) {
         Message.Builder request = ((PrototypeMarshaller<Message>) rpc.method().getRequestMarshaller())
                 .getMessagePrototype()
                 .newBuilderForType();

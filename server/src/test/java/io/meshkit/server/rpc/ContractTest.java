@@ -115,7 +115,7 @@ class ContractTest {
         all.putAll(new MemberRpcHandlers(replica, null, null, null, null).handlers());
         all.putAll(new AccessRpcHandlers(null, null).handlers());
         all.putAll(new ReplicationRpcHandlers(null, null, null, null, null).handlers());
-        all.putAll(new CapacityRpcHandlers(replica, null, null, null, null, () -> 0, () -> 0).handlers());
+        all.putAll(new CapacityRpcHandlers(replica, null, null, null, null, () -> 0, () -> 0, null).handlers());
         all.putAll(new ReloadRpcHandlers("n", null).handlers());
         all.putAll(new ProbeRpcHandlers(null).handlers());
         all.putAll(new ScrubRpcHandlers(null).handlers());

@@ -6,6 +6,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.PositionTokens;
+import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.SuppliedClock;
@@ -153,6 +154,7 @@ class JournalRetentionTest {
                         () -> new JournalRetention(50, 0, 0),
                         () -> new PeerRetention("false", 1_000),
                         () -> 0,
+                        () -> StorageLimits.DEFAULTS,
                         SeedAccessRequest.getDefaultInstance(),
                         NO_RESTORE,
                         () -> 10,

@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.policies.ApprovalKind;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.shards.ShardLabelIndex;
+import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.SuppliedClock;
@@ -88,6 +89,7 @@ class LeaderUpkeepTest {
                         () -> new JournalRetention(0, 0, 0),
                         () -> new PeerRetention("false", 1_000),
                         peersMax::get,
+                        () -> StorageLimits.DEFAULTS,
                         SeedAccessRequest.getDefaultInstance(),
                         NO_RESTORE,
                         () -> 5,

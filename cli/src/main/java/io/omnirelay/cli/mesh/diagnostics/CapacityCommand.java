@@ -3,6 +3,7 @@ package io.omnirelay.cli.mesh.diagnostics;
 import io.meshkit.v1.GetCapacityRequest;
 import io.meshkit.v1.GetCapacityResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.StorageUsage;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.doctor.Quantity;
 import io.omnirelay.cli.mesh.MeshCommand;
@@ -66,6 +67,8 @@ public final class CapacityCommand implements Callable<Integer> {
             rows.add(countRow("journal/revisions", revisions, journal.getRevisionsMax()));
         }
         rows.add(new Row("journal/size", journal.getBytes(), journal.getBytesMax(), true));
+        addUsage(rows, "record-bytes/", capacity.getRecordBytes());
+        addUsage(rows, "journal-per-hour/", capacity.getJournalBytes());
         rows.add(new Row("disk", capacity.getDataBytes(), capacity.getDataBytes() + capacity.getDiskFreeBytes(), true));
         rows.add(countRow(
                 "calls",
@@ -78,6 +81,12 @@ public final class CapacityCommand implements Callable<Integer> {
                 .note("measured on " + capacity.getNode() + " at revision " + capacity.getRevision()
                         + (capacity.getMoreNamespaces() ? "; more namespaces exist" : "")
                         + "; -o yaml shows all limits");
+    }
+
+    private static void addUsage(List<Row> rows, String prefix, StorageUsage usage) {
+        usage.getPrincipalsList()
+                .forEach(each ->
+                        rows.add(new Row(prefix + each.getPrincipal(), each.getBytes(), usage.getBytesMax(), true)));
     }
 
     private static Row countRow(String resource, long used, long limit) {

@@ -3,6 +3,7 @@ package io.meshkit.server.rpc.capacity;
 import com.google.protobuf.Message;
 import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.usage.UsageReport;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.admission.Admission;
@@ -17,6 +18,7 @@ import io.meshkit.v1.JournalCapacity;
 import io.meshkit.v1.RecordCapacity;
 import io.meshkit.v1.StateRow.RecordCount;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
@@ -36,6 +38,7 @@ public final class CapacityRpcHandlers {
     private final Admission admission;
     private final IntSupplier openWatchCount;
     private final IntSupplier watchesMax;
+    private final InstantSource clock;
 
     public CapacityRpcHandlers(
             Replica replica,
@@ -44,7 +47,8 @@ public final class CapacityRpcHandlers {
             Path dataDirectory,
             Admission admission,
             IntSupplier openWatchCount,
-            IntSupplier watchesMax) {
+            IntSupplier watchesMax,
+            InstantSource clock) {
         this.replica = replica;
         this.journal = journal;
         this.peerRetention = peerRetention;
@@ -52,6 +56,7 @@ public final class CapacityRpcHandlers {
         this.admission = admission;
         this.openWatchCount = openWatchCount;
         this.watchesMax = watchesMax;
+        this.clock = clock;
     }
 
     /** Returns the handlers, keyed by the full name of the request message. */
@@ -90,6 +95,7 @@ public final class CapacityRpcHandlers {
                             .setRecords(counts.getOrDefault(kind, 0L))
                             .setRecordsMax(max)));
             NamespaceUsage.add(view, capacity);
+            UsageReport.addTo(capacity, view, clock.millis());
         }
         return capacity.build();
     }

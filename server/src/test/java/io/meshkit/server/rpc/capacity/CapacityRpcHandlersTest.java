@@ -30,6 +30,7 @@ import io.meshkit.v1.Shard;
 import io.meshkit.v1.UpsertShardRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +53,8 @@ class CapacityRpcHandlersTest {
                         directory,
                         admission,
                         () -> 3,
-                        () -> 10)
+                        () -> 10,
+                        InstantSource.system())
                 .handlers()
                 .get(NodeRpcHandlers.handlerKey(GetCapacityRequest.getDefaultInstance()))
                 .handle(
