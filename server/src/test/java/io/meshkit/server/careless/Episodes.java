@@ -73,6 +73,18 @@ final class Episodes {
         return episodes;
     }
 
+    /** Every RPC that is no mutation: without a filter, for the large and the small records, and sorted. */
+    List<Episode> everyRead() {
+        return METHODS.stream()
+                .filter(method -> method.getInputType().findFieldByName("options") == null)
+                .flatMap(method -> Stream.of("", "large", "small")
+                        .flatMap(name -> Stream.of("", "updatedAt desc")
+                                .map(order -> Requests.naming(method.getInputType(), name, order)))
+                        .distinct()
+                        .map(request -> new Episode(method, request, anyTransport(), Habit.READS, 1)))
+                .toList();
+    }
+
     /** A generated request that is repeated many times. */
     Episode flood() {
         return generated(requests.pick(METHODS), requests.pick(HABITS), requests.pick(List.of(100, 1_000, 4_200)));

@@ -12,6 +12,7 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.Value;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.v1.PageRequest;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -54,6 +55,27 @@ final class Requests {
     Message next(Descriptor type) {
         extremes = random.nextInt(3);
         return message(type, 0);
+    }
+
+    /** Returns a request for the largest page of the records with this name, role or namespace. */
+    static Message naming(Descriptor type, String name, String order) {
+        DynamicMessage.Builder request = DynamicMessage.newBuilder(type);
+        for (FieldDescriptor field : type.getFields()) {
+            if (field.getName().equals("page")) {
+                request.setField(
+                        field,
+                        PageRequest.newBuilder()
+                                .setSize(DomainLimits.PAGE_SIZE_MAX)
+                                .build());
+            } else if (field.getName().equals("order_by")) {
+                request.setField(field, order);
+            } else if (ESSENTIAL.contains(field.getName())
+                    && !field.isRepeated()
+                    && field.getJavaType() == FieldDescriptor.JavaType.STRING) {
+                request.setField(field, name);
+            }
+        }
+        return request.build();
     }
 
     private boolean extreme() {
