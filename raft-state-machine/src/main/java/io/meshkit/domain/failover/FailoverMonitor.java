@@ -5,6 +5,7 @@ import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Times;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -102,8 +104,7 @@ public final class FailoverMonitor {
             }
             FailoverTimer timer = timers.get(id);
             if (timer == null || timer.failoverEpoch != cluster.getFailoverEpoch()) {
-                timer = new FailoverTimer(
-                        cluster.getFailoverEpoch(), monotonicMs, search.hasPeer(id, this::stoppedRenewing));
+                timer = new FailoverTimer(cluster.getFailoverEpoch(), monotonicMs, silentTtlMs(view, id));
             }
             runningTimers.put(id, timer);
             Optional<String> delay = timer.checkTarget(
@@ -119,9 +120,13 @@ public final class FailoverMonitor {
         return findings;
     }
 
-    private boolean stoppedRenewing(Peer peer) {
-        return peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT
-                && renewals.of(peer).wasRenewed();
+    private OptionalLong silentTtlMs(StoreView view, String clusterId) {
+        return IndexScans.names(view, PeerKind.byClusterPrefix(clusterId)).stream()
+                .map(id -> Objects.requireNonNull(PeerKind.PEER.get(view, PeerKind.PEER.ref(id))))
+                .filter(peer -> peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT
+                        && renewals.of(peer).wasRenewed())
+                .mapToLong(peer -> Times.ms(peer.getLease().getTtl()))
+                .findFirst();
     }
 
     private Predicate<Peer> healthyAnd(Predicate<Renewals.History> condition) {

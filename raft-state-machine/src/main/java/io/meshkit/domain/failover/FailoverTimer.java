@@ -1,5 +1,6 @@
 package io.meshkit.domain.failover;
 
+import io.meshkit.domain.validation.DomainLimits;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -14,14 +15,14 @@ final class FailoverTimer {
     final long failoverEpoch;
 
     final long sinceMs;
-    private final boolean needsKeepAlive;
+    private final OptionalLong silentTtlMs;
     private OptionalLong inContactSinceMs = OptionalLong.empty();
 
-    /** @param needsKeepAlive true if the cluster's peers stopped renewing, which may be the registry's own fault */
-    FailoverTimer(long failoverEpoch, long sinceMs, boolean needsKeepAlive) {
+    /** @param silentTtlMs the TTL of a peer of the cluster that stopped renewing, if there is one */
+    FailoverTimer(long failoverEpoch, long sinceMs, OptionalLong silentTtlMs) {
         this.failoverEpoch = failoverEpoch;
         this.sinceMs = sinceMs;
-        this.needsKeepAlive = needsKeepAlive;
+        this.silentTtlMs = silentTtlMs;
     }
 
     /**
@@ -31,15 +32,16 @@ final class FailoverTimer {
      */
     Optional<String> checkTarget(String targetId, Predicate<Predicate<Renewals.History>> hasPeer, long nowMs) {
         Predicate<Renewals.History> isInContact =
-                history -> !history.isOverdue() && (!needsKeepAlive || history.heardAtMs() >= sinceMs);
+                history -> !history.isOverdue() && (silentTtlMs.isEmpty() || history.heardAtMs() >= sinceMs);
         if (!hasPeer.test(isInContact)) {
             inContactSinceMs = OptionalLong.empty();
             return Optional.of("waiting for a keep-alive from " + targetId + ", because the registry may be cut off");
         }
         inContactSinceMs = OptionalLong.of(inContactSinceMs.orElse(nowMs));
-        long stableBeforeMs = nowMs - FailoverMonitor.STABLE_MS_MIN;
-        boolean isStable = inContactSinceMs.getAsLong() <= stableBeforeMs
-                || hasPeer.test(isInContact.and(history -> history.steadySinceMs() <= stableBeforeMs));
+        // A network cut that made the cluster's peers expire does not fit into a shorter gap.
+        long gapMsMax = silentTtlMs.orElse(DomainLimits.LEASE_TTL_MS_MAX) / 2;
+        boolean isStable = nowMs - inContactSinceMs.getAsLong() >= FailoverMonitor.STABLE_MS_MIN
+                || hasPeer.test(isInContact.and(history -> history.recentGapMs() <= gapMsMax));
         return isStable
                 ? Optional.empty()
                 : Optional.of("waiting until " + targetId + " has been connected for "

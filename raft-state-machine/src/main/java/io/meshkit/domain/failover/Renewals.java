@@ -16,10 +16,11 @@ public interface Renewals {
      * @param wasRenewed false if its holder has never sent a keep-alive
      * @param isOverdue true if its TTL has passed, even though the mass-expiry guard may keep the peer alive
      * @param heardAtMs the time of the last keep-alive or of the registration
-     * @param steadySinceMs the time since which no keep-alive has been missed
+     * @param recentGapMs the longest gap between keep-alives in the last {@link FailoverMonitor#STABLE_MS_MIN}, or else
+     *     the last gap. It is infinite for a lease that is newer than that.
      */
-    record History(boolean wasRenewed, boolean isOverdue, long heardAtMs, long steadySinceMs) {
+    record History(boolean wasRenewed, boolean isOverdue, long heardAtMs, long recentGapMs) {
         /** Never delays a failover. */
-        public static final History UNKNOWN = new History(false, false, Long.MAX_VALUE, Long.MIN_VALUE);
+        public static final History UNKNOWN = new History(false, false, Long.MAX_VALUE, 0);
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.server.leases;
 
+import io.meshkit.domain.failover.Renewals;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.leases.HoldTexts;
 import io.meshkit.server.clock.NodeClock;
@@ -43,7 +44,7 @@ final class ExpiryGuard {
         this.table = table;
         this.clock = clock;
         this.silence = new SilenceHold(settings, table, leaseClock, rolesByPeer);
-        this.recovery = new RecoveryHold(settings);
+        this.recovery = new RecoveryHold(settings, leaseClock);
         this.unlimited = new UnlimitedHold(settings, table, leaseClock);
     }
 
@@ -128,8 +129,13 @@ final class ExpiryGuard {
     void recordKeepAlive(HeldLease lease) {
         long nowNanos = clock.nanos();
         lease.released = false;
+        lease.recoveryWindow = null;
         lease.keepAlives.recordKeepAlive(nowNanos);
         silence.recordContact(nowNanos);
+    }
+
+    Renewals.History renewals(HeldLease lease, boolean isOverdue) {
+        return isBounded() ? lease.keepAlives.forFailover(isOverdue, clock.nanos()) : Renewals.History.UNKNOWN;
     }
 
     /** Records that a due lease was renewed after all. */

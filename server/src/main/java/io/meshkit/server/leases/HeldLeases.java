@@ -101,7 +101,7 @@ final class HeldLeases {
 
     Renewals.History renewals(long id) {
         HeldLease lease = table.get(id);
-        return lease == null ? Renewals.History.UNKNOWN : lease.keepAlives.forFailover(lease.isOverdue(clock.now()));
+        return lease == null ? Renewals.History.UNKNOWN : guard.renewals(lease, lease.isOverdue(clock.now()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.meshkit.server.leases;
 
+import io.meshkit.domain.failover.FailoverMonitor;
 import io.meshkit.domain.failover.Renewals;
 import io.meshkit.v1.LeaseRow;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,9 @@ final class KeepAliveHistory {
     private final long ttlNanos;
     private long intervalNanos;
     private long heardAtNanos;
-    private long steadySinceNanos;
+    private long longestGapNanos = Long.MAX_VALUE;
+    private long gapEndNanos;
+    private long lastGapNanos;
     private boolean wasHeard;
     private boolean wasRenewed;
 
@@ -23,7 +26,7 @@ final class KeepAliveHistory {
         ttlNanos = TimeUnit.MILLISECONDS.toNanos(row.getTtlMs());
         intervalNanos = ttlNanos / 3;
         heardAtNanos = nowNanos;
-        steadySinceNanos = nowNanos;
+        gapEndNanos = nowNanos;
     }
 
     /** Starts the history of a lease that has just been granted. */
@@ -45,8 +48,10 @@ final class KeepAliveHistory {
 
     void recordKeepAlive(long nowNanos) {
         long gapNanos = nowNanos - heardAtNanos;
-        if (!wasHeard || gapNanos > Math.max(ttlNanos / 2, toleranceNanos())) {
-            steadySinceNanos = nowNanos;
+        lastGapNanos = gapNanos;
+        if (!wasHeard || gapNanos >= recentGapNanos(nowNanos)) {
+            longestGapNanos = wasHeard ? gapNanos : Long.MAX_VALUE;
+            gapEndNanos = nowNanos;
         }
         if (wasHeard && gapNanos < ttlNanos) {
             // The estimate falls slowly, because a retry can follow a keep-alive at once.
@@ -78,11 +83,17 @@ final class KeepAliveHistory {
         return Math.clamp(intervalNanos / 2 * 3, Math.min(LATE_NANOS_MIN, ttlNanos / 2), ttlNanos);
     }
 
-    Renewals.History forFailover(boolean isOverdue) {
+    private long recentGapNanos(long nowNanos) {
+        return nowNanos - gapEndNanos < TimeUnit.MILLISECONDS.toNanos(FailoverMonitor.STABLE_MS_MIN)
+                ? longestGapNanos
+                : lastGapNanos;
+    }
+
+    Renewals.History forFailover(boolean isOverdue, long nowNanos) {
         return new Renewals.History(
                 wasRenewed,
                 isOverdue,
                 wasHeard ? TimeUnit.NANOSECONDS.toMillis(heardAtNanos) : Long.MIN_VALUE,
-                TimeUnit.NANOSECONDS.toMillis(steadySinceNanos));
+                TimeUnit.NANOSECONDS.toMillis(recentGapNanos(nowNanos)));
     }
 }

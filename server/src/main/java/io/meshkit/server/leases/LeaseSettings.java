@@ -34,9 +34,4 @@ public record LeaseSettings(
     long guardHoldMaxNanos() {
         return TimeUnit.MILLISECONDS.toNanos(guardHoldMaxMs);
     }
-
-    /** Returns the end of a hold, given when it began and when peers could first return. */
-    long holdEndNanos(long sinceNanos, long recoveredAtNanos) {
-        return sinceNanos + Math.min(guardHoldMaxNanos(), recoveredAtNanos - sinceNanos + guardWindowNanos());
-    }
 }

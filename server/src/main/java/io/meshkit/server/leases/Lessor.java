@@ -267,7 +267,7 @@ public final class Lessor implements ApplyListener {
 
     /** Returns what this leader knows about the keep-alives of the peer. */
     public synchronized Renewals.History renewals(Peer peer) {
-        return guard.isBounded() ? trackedLeases.renewals(peer.getLease().getId()) : Renewals.History.UNKNOWN;
+        return trackedLeases.renewals(peer.getLease().getId());
     }
 
     /** Returns statistics of the leases that this leader tracks. */

@@ -1,39 +1,65 @@
 package io.meshkit.server.leases;
 
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Gives peers time to reconnect after an outage that the registry knows of, such as a restart. It ends for each peer
- * with its first keep-alive. Callers must hold the {@code Lessor}'s lock.
+ * Gives peers time to reconnect after an outage that the registry knows of, such as a restart. A peer gets that time
+ * only once between two keep-alives, so that repeated pauses cannot keep a dead peer alive. Callers must hold the
+ * {@code Lessor}'s lock.
  */
 final class RecoveryHold implements Hold {
-    private final Supplier<LeaseSettings> settings;
-    private String reason = "";
-    /** The end of the first of a series of outages, from which the time limit counts. */
-    private long sinceNanos;
+    /** A restore is reported at every tick until it has finished. */
+    private static final long SAME_OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private final Supplier<LeaseSettings> settings;
+    private final LeaseClock clock;
+    private @Nullable Window window;
+    private String reason = "";
     private long recoveredAtNanos;
 
-    RecoveryHold(Supplier<LeaseSettings> settings) {
+    /** The time to reconnect after one outage. It runs by the {@link LeaseClock}, which later pauses do not advance. */
+    static final class Window {
+        private long startNanos;
+    }
+
+    RecoveryHold(Supplier<LeaseSettings> settings, LeaseClock clock) {
         this.settings = settings;
+        this.clock = clock;
     }
 
     void start(String outage, long nowNanos) {
-        if (reason.isEmpty() || nowNanos - recoveredAtNanos > settings.get().guardWindowNanos()) {
-            sinceNanos = nowNanos;
+        if (window == null || nowNanos - recoveredAtNanos >= SAME_OUTAGE_NANOS) {
+            window = new Window();
         }
+        window.startNanos = clock.now();
         recoveredAtNanos = nowNanos;
         reason = outage + ", and peers get time to reconnect";
     }
 
     void release() {
-        reason = "";
+        window = null;
     }
 
     @Override
     public boolean covers(HeldLease lease, long nowNanos) {
-        return !reason.isEmpty() && endNanos() - nowNanos > 0 && !lease.keepAlives.wasHeardAfter(recoveredAtNanos);
+        if (window == null || !isOpen(window) || lease.keepAlives.wasHeardAfter(recoveredAtNanos)) {
+            return false;
+        }
+        if (lease.recoveryWindow == null) {
+            lease.recoveryWindow = window;
+        }
+        return isOpen(lease.recoveryWindow);
+    }
+
+    private boolean isOpen(Window candidate) {
+        return clock.now() - candidate.startNanos < lengthNanos();
+    }
+
+    private long lengthNanos() {
+        return Math.min(settings.get().guardWindowNanos(), settings.get().guardHoldMaxNanos());
     }
 
     @Override
@@ -43,10 +69,6 @@ final class RecoveryHold implements Hold {
 
     @Override
     public OptionalLong untilNanos() {
-        return OptionalLong.of(endNanos());
-    }
-
-    private long endNanos() {
-        return settings.get().holdEndNanos(sinceNanos, recoveredAtNanos);
+        return OptionalLong.of(recoveredAtNanos + lengthNanos());
     }
 }

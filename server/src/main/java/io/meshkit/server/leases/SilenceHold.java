@@ -1,9 +1,10 @@
 package io.meshkit.server.leases;
 
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -45,11 +46,10 @@ final class SilenceHold implements Hold {
     private long silentAtNanos;
     private long returnedAtNanos;
 
-    /** True if so many peers are silent that they do not become suspect either. */
-    private boolean keepsAlive;
+    /** True once so many peers are silent that they should not become suspect either. */
+    private boolean areManySilent;
 
-    /** For each lease whose role had a peer that was still on time, until when that is so. */
-    private Map<Long, Long> roleOnTimeUntilNanos = Map.of();
+    private Set<Long> leasesKeptAlive = new HashSet<>();
 
     SilenceHold(
             Supplier<LeaseSettings> settings,
@@ -85,7 +85,7 @@ final class SilenceHold implements Hold {
                 end();
             }
         }
-        boolean isSettled = state == State.RELEASED || (state == State.SILENT && keepsAlive);
+        boolean isSettled = state == State.RELEASED || (state == State.SILENT && areManySilent);
         boolean isTime = !table.overduePeerLeases().isEmpty() || nowNanos - surveyedAtNanos >= SURVEY_NANOS;
         if (!isSettled && isTime && nowNanos - contactAtNanos >= SURVEY_NANOS) {
             surveyedAtNanos = nowNanos;
@@ -115,27 +115,36 @@ final class SilenceHold implements Hold {
             sinceNanos = state == State.CONNECTED ? nowNanos : sinceNanos;
             state = State.SILENT;
             silentAtNanos = nowNanos;
-            keepsAlive |= areMany;
-            roleOnTimeUntilNanos = keepsAlive && anyOnTime ? findRolesOnTime(nowNanos) : Map.of();
+            areManySilent |= areMany;
+            if (areMany) {
+                // While someone is merely quiet, other teams' peers may have died, which must not delay a small
+                // service.
+                keepRolesAlive(anyOnTime ? settings.get().guardCountMin() : 0, nowNanos);
+            }
         }
     }
 
-    private Map<Long, Long> findRolesOnTime(long nowNanos) {
+    /** Keeps either all silent peers of a role alive or none, because those that stay alive get all of its calls. */
+    private void keepRolesAlive(int sizeAbove, long nowNanos) {
         Map<String, String> roles = rolesByPeer.get();
-        Map<String, List<HeldLease>> leasesByRole = table.all().stream()
-                .filter(HeldLease::isPeer)
-                .collect(Collectors.groupingBy(lease -> roles.getOrDefault(lease.row.getName(), "")));
-        Map<Long, Long> untilNanos = new HashMap<>();
-        for (List<HeldLease> leases : leasesByRole.values()) {
-            long remainingNanos = leases.stream()
-                    .mapToLong(lease -> lease.keepAlives.lateAtNanos() - nowNanos)
-                    .max()
-                    .orElse(0);
-            if (remainingNanos > 0) {
-                leases.forEach(lease -> untilNanos.put(lease.id(), nowNanos + remainingNanos));
-            }
-        }
-        return untilNanos;
+        table.all().stream()
+                .filter(lease -> lease.isPeer() && lease.keepAlives.lateAtNanos() - contactAtNanos >= 0)
+                .collect(Collectors.groupingBy(lease -> roles.getOrDefault(lease.row.getName(), "")))
+                .values()
+                .stream()
+                .filter(leases -> leases.size() > sizeAbove && fallSilentTogether(leases, nowNanos))
+                .forEach(leases -> leases.forEach(lease -> leasesKeptAlive.add(lease.id())));
+    }
+
+    /** Returns false if one of the leases expires while another is still on time, and could take its calls. */
+    private boolean fallSilentTogether(List<HeldLease> leases, long nowNanos) {
+        long allLateInNanos = leases.stream()
+                .mapToLong(lease -> lease.keepAlives.lateAtNanos() - nowNanos)
+                .max()
+                .orElse(0);
+        long allLateAtLeaseNanos = clock.now() + allLateInNanos;
+        return leases.stream()
+                .noneMatch(lease -> allLateInNanos > 0 ? lease.isOverdue(allLateAtLeaseNanos) : lease.row.getSuspect());
     }
 
     @Override
@@ -143,13 +152,7 @@ final class SilenceHold implements Hold {
         return (state == State.SILENT || state == State.RETURNING)
                 && endNanos() - nowNanos > 0
                 && !lease.keepAlives.wasHeardAfter(silentAtNanos)
-                && (lease.row.getSuspect() || (keepsAlive && !hasRoleOnTime(lease, nowNanos)));
-    }
-
-    /** Returns true if calls can go to a peer of the same role, which is quiet only because it renews less often. */
-    private boolean hasRoleOnTime(HeldLease lease, long nowNanos) {
-        Long untilNanos = roleOnTimeUntilNanos.get(lease.id());
-        return untilNanos != null && untilNanos - (state == State.RETURNING ? returnedAtNanos : nowNanos) > 0;
+                && (lease.row.getSuspect() || leasesKeptAlive.contains(lease.id()));
     }
 
     @Override
@@ -165,9 +168,10 @@ final class SilenceHold implements Hold {
     }
 
     private long endNanos() {
-        return state == State.RETURNING
-                ? settings.get().holdEndNanos(sinceNanos, returnedAtNanos)
-                : sinceNanos + settings.get().guardHoldMaxNanos();
+        long neededNanos = state == State.RETURNING
+                ? returnedAtNanos - sinceNanos + settings.get().guardWindowNanos()
+                : Long.MAX_VALUE;
+        return sinceNanos + Math.min(neededNanos, settings.get().guardHoldMaxNanos());
     }
 
     void release() {
@@ -183,7 +187,7 @@ final class SilenceHold implements Hold {
 
     private void end() {
         state = State.CONNECTED;
-        keepsAlive = false;
-        roleOnTimeUntilNanos = Map.of();
+        areManySilent = false;
+        leasesKeptAlive = new HashSet<>();
     }
 }

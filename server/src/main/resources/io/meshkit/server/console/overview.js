@@ -31,6 +31,8 @@ const some = (list, draw, noun, href) => [
 const hold = ({held, heldUntil, guardReason}) => item('suspect', link('services', {state: 'findings'}), 'The mass-expiry guard',
     `is holding ${plural(held, 'overdue peer')} until ${heldUntil ? clock(heldUntil) : 'they return or an operator releases it'}${guardReason ? `, because ${guardReason}` : ''}`);
 
+const ownFinding = service => service.findings.find(each => each.kind !== 'expiry-held');
+
 function problems(live) {
   const {peers, clusters} = wrongs(live);
   const {status} = health;
@@ -43,8 +45,8 @@ function problems(live) {
         .map(warning => item('suspect', link('quorum'), 'The quorum', warning)),
     ...(leases.look()?.guardEngaged ? [hold(leases.value)] : []),
     ...(probes.look()?.results ?? []).filter(each => each.state === 'failing').map(each => item('left', '', `Probe ${each.probe}`, each.message)),
-    ...some((services.look()?.services ?? []).filter(each => each.findings.length).sort((a, b) => a.endpoints - b.endpoints),
-        each => item(each.endpoints ? 'suspect' : 'left', link('services', {name: each.name}), each.name, each.findings[0].message),
+    ...some((services.look()?.services ?? []).filter(ownFinding).sort((a, b) => a.endpoints - b.endpoints),
+        each => item(each.endpoints ? 'suspect' : 'left', link('services', {name: each.name}), each.name, ownFinding(each).message),
         'service', link('services', {state: 'findings'})),
     ...some((balance.look()?.statuses ?? []).filter(each => ['failed', 'plan-pending'].includes(each.state)),
         each => item(each.state === 'failed' ? 'left' : 'draining', link('shards', {namespace: each.namespace}), `Shards of ${each.namespace}`, each.detail),

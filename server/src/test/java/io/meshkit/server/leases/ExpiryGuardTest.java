@@ -56,7 +56,7 @@ class ExpiryGuardTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"15, 10, 0", "1, 10, 0", "15, 60, 20", "1, 90, 30"})
+    @CsvSource({"15, 10, 0", "1, 10, 0", "15, 15, 5", "15, 60, 30", "1, 90, 55"})
     void silentCluster_failsOver_whileItsTargetRenews(int count, int westTtl, int holdSeconds) {
         startWeb(count, 10, westTtl);
 
@@ -78,7 +78,10 @@ class ExpiryGuardTest {
         "1, 10, 10, 300",
         "3, 10, 10, 35",
         "15, 10, 60, 300",
-        "3, 10, 3600, 2000"
+        "3, 10, 3600, 2000",
+        "15, 15, 60, 20",
+        "3, 15, 300, 50",
+        "15, 30, 30, 40"
     })
     void cutOff_removesNothingAndFailsNothingOver_evenIfTheStandbyReturnsFirst(
             int count, int eastTtl, int westTtl, int seconds) {
@@ -158,6 +161,45 @@ class ExpiryGuardTest {
         assertThat(mesh.isActive("west")).isFalse();
         mesh.pass(4);
         assertThat(mesh.isActive("west")).isTrue();
+    }
+
+    @Test
+    void repeatedPauses_giveADeadPeerOnlyOneWindow() {
+        startWeb(15, 10, 10);
+        mesh.silence("web.east");
+
+        for (int i = 0; i < 2; i++) {
+            mesh.pause(6);
+            mesh.pass(16);
+        }
+
+        assertCallsGoTo("web.west");
+    }
+
+    @Test
+    void cutOff_doesNotLeaveTheCallsWithTheLongestLeases() {
+        mesh.start("other", "", 20, 60);
+        startWeb(15, 10, 60);
+
+        mesh.silence("");
+        mesh.pass(61);
+
+        assertCallsGoTo("web.east");
+        assertThat(mesh.statuses("other")).containsOnly(PEER_STATUS_ALIVE);
+    }
+
+    @Test
+    void deathOfAnotherTeam_doesNotKeepAPeerAlive_whoseTeamRenewsRarely() {
+        mesh.start("shop", "", 40, 10);
+        mesh.start("db", "", 1, 10);
+        mesh.start("web", "", 1, 300);
+        mesh.pass(45);
+
+        mesh.silence("shop");
+        mesh.silence("db");
+        mesh.pass(11);
+
+        assertThat(mesh.statuses("db")).containsOnly(PEER_STATUS_SUSPECT);
     }
 
     @Test
