@@ -35,6 +35,10 @@ final class LeaseTable {
         return leases.size();
     }
 
+    int queueSize() {
+        return queue.size();
+    }
+
     int peerLeaseCount() {
         return peerLeaseCount;
     }
@@ -48,7 +52,10 @@ final class LeaseTable {
     }
 
     void add(LeaseRow row, KeepAliveHistory keepAlives, long nowNanos, long remainingNanos) {
-        HeldLease lease = new HeldLease(row, keepAlives, nowNanos, remainingNanos);
+        // The leader does not use the holder, and there are only a few kinds.
+        LeaseRow usedFields =
+                row.toBuilder().clearHolder().setKind(row.getKind().intern()).build();
+        HeldLease lease = new HeldLease(usedFields, keepAlives, nowNanos, remainingNanos);
         leases.put(row.getId(), lease);
         peerLeaseCount += lease.isPeer() ? 1 : 0;
         schedule(lease, nowNanos);
@@ -59,6 +66,11 @@ final class LeaseTable {
         overduePeerLeases.remove(id);
         if (lease != null) {
             peerLeaseCount -= lease.isPeer() ? 1 : 0;
+        }
+        // Removing one lease from the queue takes linear time, so they are removed together once they are a fifth of
+        // it.
+        if (queue.size() > leases.size() + leases.size() / 4) {
+            queue.removeIf(queued -> leases.get(queued.id()) != queued);
         }
     }
 
@@ -88,7 +100,7 @@ final class LeaseTable {
             }
             queue.remove();
             first.queued = false;
-            // Removed leases stay in the queue, and are skipped here.
+            // Some removed leases are still in the queue, and are skipped here.
             if (leases.get(first.id()) == first) {
                 leasesToCheck.add(first);
             }

@@ -12,6 +12,7 @@ import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.discovery.Discovery;
 import io.meshkit.server.experiments.ExperimentWatch;
+import io.meshkit.server.leases.LeaseAuthorizer;
 import io.meshkit.server.leases.LeaseMetrics;
 import io.meshkit.server.leases.LeaseSettings;
 import io.meshkit.server.leases.Lessor;
@@ -54,6 +55,7 @@ public record ClientState(
         CallPriorities priorities,
         WatchHub hub,
         Lessor lessor,
+        LeaseAuthorizer.OwnerChecks leaseOwnerChecks,
         Rebalancer rebalancer,
         Regions regions,
         CredentialSource sharedCredentials,
@@ -119,6 +121,8 @@ public record ClientState(
         ExperimentWatch experiments = new ExperimentWatch(replica, node.activeFault(), clock);
         List.of(livePolicy, access, hub, lessor, rebalancer, regions, sharedCredentials, discovery, experiments)
                 .forEach(listener -> entries.addListener(listener, replica));
+        var leaseOwnerChecks = new LeaseAuthorizer.OwnerChecks(replica);
+        entries.addListener(leaseOwnerChecks, replica);
         return new ClientState(
                 gate,
                 policyMetrics,
@@ -130,6 +134,7 @@ public record ClientState(
                 priorities,
                 hub,
                 lessor,
+                leaseOwnerChecks,
                 rebalancer,
                 regions,
                 sharedCredentials,

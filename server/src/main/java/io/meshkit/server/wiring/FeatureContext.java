@@ -81,8 +81,12 @@ final class FeatureContext {
         replica = nodeServices.replica();
         readAuthorizer = new ReadAuthorizer(clientState.access(), clientState.denials());
         reads = new Reads(replica, nodeServices.barrier(), readAuthorizer);
-        LeaseAuthorizer leaseAuthorizer =
-                new LeaseAuthorizer(clientState.access(), replica, nodeServices.barrier(), clientState.denials());
+        LeaseAuthorizer leaseAuthorizer = new LeaseAuthorizer(
+                clientState.access(),
+                replica,
+                nodeServices.barrier(),
+                clientState.denials(),
+                clientState.leaseOwnerChecks());
         leases = new LeaseRpcHandlers(
                 replica, nodeServices.leases(), memberClients.leases(), nodeServices.retry(), leaseAuthorizer);
         admission = new Admission(

@@ -11,6 +11,9 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.leadership.LeadershipKind;
+import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.TestAccess;
@@ -20,11 +23,16 @@ import io.meshkit.server.rpc.leader.LeaderEvents;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.leader.ReadBarrier;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.Table;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.CreateClusterRequest;
 import io.meshkit.v1.Credential;
+import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
@@ -32,8 +40,10 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.SeedAccessRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** A narrowed team keeps its own peers alive, and no others. */
@@ -46,6 +56,7 @@ class LeaseAuthorizerTest {
             new Caller("team", Credential.newBuilder().setMethod("test").build());
 
     private final FakeReplica replica = new FakeReplica();
+    private final LeaseAuthorizer.OwnerChecks checks = new LeaseAuthorizer.OwnerChecks(replica);
     private int requests;
 
     private void apply(Message request) {
@@ -59,6 +70,65 @@ class LeaseAuthorizerTest {
                 .setPeer(Peer.newBuilder().setId(peer).setClusterId(cluster))
                 .setLeaseTtl(Durations.fromSeconds(10))
                 .build());
+    }
+
+    private void registerLarge(String role) {
+        Peer.Builder peer = Peer.newBuilder().setId("large").setRole(role);
+        peer.getMetaBuilder().putAnnotations("note", "x".repeat(4_096));
+        apply(RegisterPeerRequest.newBuilder().setPeer(peer).build());
+    }
+
+    private boolean allows(Caller caller, RecordRef<?> owner, Consumer<byte[]> onRead) {
+        try (StoreSnapshot snapshot = replica.snapshot()) {
+            StoreView view = new StoreView() {
+                @Override
+                public byte[] get(Table table, byte[] key) {
+                    onRead.accept(key);
+                    return snapshot.get(table, key);
+                }
+
+                @Override
+                public Cursor scan(Table table, byte[] from, byte[] to) {
+                    return snapshot.scan(table, from, to);
+                }
+
+                @Override
+                public Cursor scanDescending(Table table, byte[] from, byte[] to) {
+                    return snapshot.scanDescending(table, from, to);
+                }
+            };
+            return checks.startCall(view, TestAccess.state(replica).grants(caller), KEEP_ALIVE, 0)
+                            .check(owner)
+                    == null;
+        }
+    }
+
+    @Test
+    void largeOwner_isReadOncePerVersion_andALockNever() {
+        replica.raiseToNewestFeatureLevel();
+        replica.listen(checks);
+        SeedAccessRequest.Builder seed = SeedAccessRequest.newBuilder();
+        seed.addBindingsBuilder().setPrincipal("root").setRole("mesh.admin");
+        seed.addBindingsBuilder().setPrincipal("team").setRole("mesh.operate").addPeerRoles("shop");
+        seed.addBindingsBuilder().setPrincipal("job").setRole("mesh.lock").addLocks("report");
+        replica.apply(Commands.withRequestId(Commands.wrapAsSystem(seed.build(), "meshkit:upkeep"), "seed"));
+        Caller job = new Caller("job", TEAM.credential());
+        registerLarge("shop");
+        RecordRef<Peer> peer = PeerKind.PEER.ref("large");
+        List<byte[]> reads = new ArrayList<>();
+
+        assertThat(allows(job, LeadershipKind.LEADERSHIP.ref("report"), reads::add))
+                .isTrue();
+        assertThat(allows(TEAM, peer, reads::add)).isTrue();
+        assertThat(allows(TEAM, peer, reads::add)).isTrue();
+        assertThat(reads).hasSize(1);
+
+        assertThat(allows(job, LeadershipKind.LEADERSHIP.ref("billing"), reads::add))
+                .isFalse();
+        assertThat(allows(job, peer, reads::add)).isFalse();
+        apply(DeregisterPeerRequest.newBuilder().setId("large").build());
+        registerLarge("pay");
+        assertThat(allows(TEAM, peer, reads::add)).isFalse();
     }
 
     @Test
@@ -85,7 +155,7 @@ class LeaseAuthorizerTest {
         AccessState access = TestAccess.state(replica);
         ReadBarrier barrier =
                 new ReadBarrier(replica, null, new LeaderRetry(replica, new LeaderEvents(replica), () -> 100));
-        LeaseAuthorizer rights = new LeaseAuthorizer(access, replica, barrier, TestAccess.denials());
+        LeaseAuthorizer rights = new LeaseAuthorizer(access, replica, barrier, TestAccess.denials(), checks);
         Principal team = new Principal(access.grants(TEAM));
         Deadline deadline = Deadline.inMs(5_000);
 

@@ -63,7 +63,8 @@ class LeaseRpcHandlersTest {
                 new LeaderLeaseHandler(replica.self(), leader.lessor, ids -> {}),
                 null,
                 new LeaderRetry(replica, new LeaderEvents(replica), () -> 100),
-                new LeaseAuthorizer(access, replica, null, TestAccess.denials()));
+                new LeaseAuthorizer(
+                        access, replica, null, TestAccess.denials(), new LeaseAuthorizer.OwnerChecks(replica)));
         return leases.handlers()
                 .get(NodeRpcHandlers.handlerKey(request))
                 .handle(request, new Principal(access.grants(ROOT)), Deadline.inMs(timeoutMs));
