@@ -24,6 +24,9 @@ final class Feed {
     /** An entry and its encoded forms take up to this many times its size on the heap. */
     static final int HEAP_PER_BYTE = 4;
 
+    /** What the buffer keeps while few changes arrive. */
+    static final int QUIET_BYTES_MAX = 256 << 10;
+
     private final int revisionsMax;
     private final LongSupplier bytesMax;
     /** Indexed by revision modulo its length. Read without the lock, so that no reader holds up the apply thread. */
@@ -32,6 +35,7 @@ final class Feed {
     private final ArrayDeque<BufferedItem> itemsOldestFirst = new ArrayDeque<>();
     private final TopicRevisions topicRevisions = new TopicRevisions();
     private long bytes;
+    private long recentBytes;
     private volatile long newestRevision;
 
     private record BufferedItem(FeedItem item, long bytes) {}
@@ -66,6 +70,7 @@ final class Feed {
         itemsOldestFirst.addLast(buffered);
         ring.set(slot(item.revision()), item);
         bytes += buffered.bytes();
+        recentBytes += buffered.bytes();
         long byteLimit = bytesMax.getAsLong();
         while (itemsOldestFirst.size() > revisionsMax || (bytes > byteLimit && itemsOldestFirst.size() > 1)) {
             dropOldest();
@@ -80,6 +85,14 @@ final class Feed {
         while (itemsOldestFirst.size() > revisions) {
             dropOldest();
         }
+    }
+
+    /** Frees the revisions of an earlier burst, if little was added since the last call. */
+    synchronized void shrinkIfQuiet() {
+        while (recentBytes <= QUIET_BYTES_MAX && bytes > QUIET_BYTES_MAX && itemsOldestFirst.size() > 1) {
+            dropOldest();
+        }
+        recentBytes = 0;
     }
 
     private void dropOldest() {

@@ -32,6 +32,7 @@ final class InitialStateCache {
     private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
+    private long revisionAtLastSweep;
 
     InitialStateCache(Feed feed, long bytesMax) {
         this.feed = feed;
@@ -44,6 +45,13 @@ final class InitialStateCache {
         return cachedEntry != null && feed.isSameState(cachedEntry.revision(), revision, filter.topics())
                 ? cachedEntry.page()
                 : null;
+    }
+
+    /** Frees the pages that were already behind the newest revision at the last call, and may hold deleted records. */
+    synchronized void sweep() {
+        entries.values().removeIf(entry -> entry.revision() < revisionAtLastSweep);
+        bytes = entries.values().stream().mapToLong(Entry::bytes).sum();
+        revisionAtLastSweep = feed.newest();
     }
 
     synchronized void put(WatchFilter filter, byte[] afterKey, long revision, InitialStatePage page) {

@@ -44,6 +44,10 @@ final class StoreReader {
         this.metrics = metrics;
     }
 
+    void sweepCache() {
+        stateCache.sweep();
+    }
+
     /** Sends pages until the client stops accepting them, or the buffer has the next revision. */
     void serve(Watcher watcher) {
         while (watcher.isReady() && watcher.isInitialStatePending()) {

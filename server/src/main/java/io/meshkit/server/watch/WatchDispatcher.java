@@ -114,6 +114,7 @@ final class WatchDispatcher {
                 LOG.error("failed to read the current revision", e);
             }
             long now = System.nanoTime();
+            hub.sweepIfDue(now);
             if (!runPass(now)) {
                 pauseAfterPass(System.nanoTime() - now);
             }

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +42,14 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     static final int UNWATCHED_REVISIONS = 256;
 
     private static final int SMALL_ENTRY_BYTES = 4 << 10;
+    private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Supplier<WatchLimits> limits;
     private final WatchMetrics metrics;
     private final Feed feed;
     private final List<WatchDispatcher> dispatchers = new ArrayList<>();
     private final AtomicInteger watcherCount = new AtomicInteger();
+    private final AtomicLong lastSweepNanos = new AtomicLong(System.nanoTime());
     private volatile boolean snapshotInstalled;
     private volatile boolean closed;
     private final Replica replica;
@@ -81,6 +85,15 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     public void start() {
         restartFeedAtStoreRevision();
         dispatchers.forEach(WatchDispatcher::start);
+    }
+
+    /** Frees buffered records that watchers are unlikely to need. They can still read them from the store. */
+    void sweepIfDue(long nowNanos) {
+        long lastNanos = lastSweepNanos.get();
+        if (nowNanos - lastNanos >= SWEEP_INTERVAL_NANOS && lastSweepNanos.compareAndSet(lastNanos, nowNanos)) {
+            feed.shrinkIfQuiet();
+            reader.sweepCache();
+        }
     }
 
     @Override

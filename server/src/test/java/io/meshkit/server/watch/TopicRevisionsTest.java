@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RecordChange;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TopicRevisionsTest {
@@ -41,13 +42,12 @@ class TopicRevisionsTest {
     }
 
     @Test
-    void touch_ofMoreTopicsThanAreKept_forgets() {
-        for (int i = 1; i <= TopicRevisions.TOPICS_MAX; i++) {
+    void topicsThatShareASlot_neverHideAChange() {
+        for (int i = 1; i <= TopicRevisions.SLOTS + 1; i++) {
             shard(i, "n/" + i);
         }
-        long last = TopicRevisions.TOPICS_MAX;
-        assertThat(touched.lastChanged(List.of("shard/never"))).isPositive().isLessThanOrEqualTo(last);
-        shard(last + 1, "n/1");
-        assertThat(touched.lastChanged(List.of("shard=n/1"))).isEqualTo(last + 1);
+
+        assertThat(IntStream.rangeClosed(1, TopicRevisions.SLOTS + 1))
+                .allMatch(i -> touched.lastChanged(List.of("shard=n/" + i)) >= i);
     }
 }
