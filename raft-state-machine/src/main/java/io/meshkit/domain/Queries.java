@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.storage.StoreView;
 
 /**
@@ -25,11 +26,16 @@ public final class Queries {
      * @throws IllegalArgumentException if the message is not a read request
      */
     public static QueryResult execute(StoreView view, Message request) {
+        return execute(view, request, ReadMemory.UNLIMITED);
+    }
+
+    /** Executes a read request within a limit on memory, and lets the exceptions of that limit pass. */
+    public static QueryResult execute(StoreView view, Message request, ReadMemory memory) {
         Descriptor type = request.getDescriptorForType();
         QueryHandler<?> handler = Handlers.ALL.query(type);
         if (handler == null) {
             throw new IllegalArgumentException("not a query: " + type.getFullName());
         }
-        return handler.run(view, request);
+        return handler.run(view, request, memory);
     }
 }

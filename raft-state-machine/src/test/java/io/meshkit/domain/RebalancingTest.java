@@ -7,6 +7,7 @@ import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.peers.PeerKind;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rebalance.RebalanceStatuses;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
@@ -428,7 +429,10 @@ class RebalancingTest {
     }
 
     private List<String> candidates() {
-        return RebalanceStatuses.compute(registry.store, ShardFleet.NS).getFirst().getLoadsList().stream()
+        return RebalanceStatuses.compute(registry.store, ShardFleet.NS, ReadMemory.UNLIMITED)
+                .getFirst()
+                .getLoadsList()
+                .stream()
                 .map(SimulatedLoad::getNodeId)
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.meshkit.domain.query.Pages;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.Range;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.query.RecordLookup;
 import io.meshkit.domain.query.SortFields;
 import io.meshkit.domain.query.Sorting;
@@ -34,6 +35,9 @@ import java.util.TreeSet;
  * summarized over all. The data comes from the peer records.
  */
 public final class VersionQueries {
+    /** The heap of one counted version, without its text. */
+    private static final int VERSION_BYTES = 160;
+
     private static final SortFields<PeerVersions> SORT_FIELDS = SortFields.<PeerVersions>withKey("peerId")
             .text("peerId", PeerVersions::getPeerId)
             .text("role", PeerVersions::getRole)
@@ -46,7 +50,7 @@ public final class VersionQueries {
         return List.of(
                 new QueryHandler<>(GetVersionsRequest.getDefaultInstance(), VersionQueries::get),
                 new QueryHandler<>(ListVersionsRequest.getDefaultInstance(), VersionQueries::list),
-                new QueryHandler<>(SummarizeVersionsRequest.getDefaultInstance(), VersionQueries::summarize));
+                QueryHandler.collecting(SummarizeVersionsRequest.getDefaultInstance(), VersionQueries::summarize));
     }
 
     private static QueryResult get(StoreView view, GetVersionsRequest request, Check check) {
@@ -86,7 +90,8 @@ public final class VersionQueries {
                 .build());
     }
 
-    private static QueryResult summarize(StoreView view, SummarizeVersionsRequest request, Check check) {
+    private static QueryResult summarize(
+            StoreView view, SummarizeVersionsRequest request, Check check, ReadMemory memory) {
         long peerCount = 0;
         TreeMap<String, Long> meshVersionCounts = new TreeMap<>();
         TreeMap<String, Long> wireVersionCounts = new TreeMap<>();
@@ -95,9 +100,9 @@ public final class VersionQueries {
             while (cursor.next()) {
                 Peer peer = Bytes.parse(Peer.parser(), cursor.value());
                 peerCount++;
-                meshVersionCounts.merge(peer.getMeshVersion(), 1L, Long::sum);
-                countOnce(wireVersionCounts, peer.getWireVersionsList());
-                countOnce(apiVersionCounts, peer.getApiVersionsList());
+                countOnce(meshVersionCounts, List.of(peer.getMeshVersion()), memory);
+                countOnce(wireVersionCounts, peer.getWireVersionsList(), memory);
+                countOnce(apiVersionCounts, peer.getApiVersionsList(), memory);
             }
         }
         return new QueryResult.Answered(SummarizeVersionsResponse.newBuilder()
@@ -123,9 +128,11 @@ public final class VersionQueries {
     }
 
     /** Counts a version once per peer, even if the peer lists it twice. */
-    private static void countOnce(TreeMap<String, Long> counts, List<String> versions) {
+    private static void countOnce(TreeMap<String, Long> counts, List<String> versions, ReadMemory memory) {
         for (String version : new TreeSet<>(versions)) {
-            counts.merge(version, 1L, Long::sum);
+            if (counts.merge(version, 1L, Long::sum) == 1) {
+                memory.hold(VERSION_BYTES + ReadMemory.textBytes(version));
+            }
         }
     }
 

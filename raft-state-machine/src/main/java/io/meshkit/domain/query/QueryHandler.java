@@ -15,14 +15,24 @@ import java.util.OptionalLong;
  * @param readsJournal true if the query reads only the immutable change history, which needs no rollback
  * @param <Q> the RPC's request message
  */
-public record QueryHandler<Q extends Message>(Q request, Query<Q> query, boolean readsJournal) {
+public record QueryHandler<Q extends Message>(Q request, CollectingQuery<Q> query, boolean readsJournal) {
     public QueryHandler(Q request, Query<Q> query) {
-        this(request, query, false);
+        this(request, (view, message, check, _) -> query.of(view, message, check), false);
     }
 
     /** Creates the handler of an RPC that lists entries of the journal, the immutable change history. */
     public static <Q extends Message> QueryHandler<Q> ofJournal(Q request, Query<Q> query) {
-        return new QueryHandler<>(request, query, true);
+        return new QueryHandler<>(request, (view, message, check, _) -> query.of(view, message, check), true);
+    }
+
+    /** Creates the handler of an RPC that has no pages, and whose memory grows with the number of records. */
+    public static <Q extends Message> QueryHandler<Q> collecting(Q request, CollectingQuery<Q> query) {
+        return new QueryHandler<>(request, query, false);
+    }
+
+    /** A {@link Query} that reports the memory that it holds. */
+    public interface CollectingQuery<Q extends Message> {
+        QueryResult of(StoreView view, Q request, Check check, ReadMemory memory);
     }
 
     /** Computes the RPC's result from a view of the store. */
@@ -32,28 +42,28 @@ public record QueryHandler<Q extends Message>(Q request, Query<Q> query, boolean
     }
 
     /** Executes the request, or rejects it if it is malformed. */
-    public QueryResult run(StoreView view, Message message) {
+    public QueryResult run(StoreView view, Message message, ReadMemory memory) {
         @SuppressWarnings("unchecked")
         Q typedRequest = (Q) message;
         // The revision in the page cursor. It is empty for a first page and for requests without pages.
         OptionalLong revision = Pages.revision(view, typedRequest);
         if (revision.isEmpty()) {
-            return execute(view, typedRequest);
+            return execute(view, typedRequest, memory);
         }
         HistoricalView.Result result = readsJournal
                 ? HistoricalView.journalAt(view, revision.getAsLong())
                 : HistoricalView.at(view, revision.getAsLong());
         // Gone: the revision is too old, or a restore is running. Ahead: this node has not applied it yet.
         return switch (result) {
-            case HistoricalView.Result.View(StoreView pastView) -> execute(pastView, typedRequest);
+            case HistoricalView.Result.View(StoreView pastView) -> execute(pastView, typedRequest, memory);
             case HistoricalView.Result.Gone(ErrorDetail error) -> new QueryResult.Refused(error);
             case HistoricalView.Result.Ahead(long requiredRevision) -> new QueryResult.AheadOfStore(requiredRevision);
         };
     }
 
-    private QueryResult execute(StoreView view, Q request) {
+    private QueryResult execute(StoreView view, Q request, ReadMemory memory) {
         Check check = new Check();
-        QueryResult result = query.of(view, request, check);
+        QueryResult result = query.of(view, request, check, memory);
         if (!check.isClean()) {
             return new QueryResult.Refused(check.error().orElseThrow());
         }

@@ -10,17 +10,22 @@ import io.meshkit.domain.ownership.ShardHolders;
 import io.meshkit.domain.ownership.WorkerKind;
 import io.meshkit.domain.placement.Candidate;
 import io.meshkit.domain.placement.PlacementLabels;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerHealth;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.SimulatedLoad;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +39,13 @@ import org.jspecify.annotations.Nullable;
  * {@link #balancer} creates the algorithm that computes moves from this data. Not thread-safe.
  */
 final class NamespaceSnapshot {
+    // Estimates of the heap, including the balancer's structures, and excluding the characters of strings.
+    private static final int SHARD_BYTES = 144;
+    private static final int SHARED_TEXT_BYTES = 256;
+    private static final int NODE_BYTES = 640;
+
+    private final ReadMemory memory;
+    private final Map<String, String> sharedTexts = new LinkedHashMap<>();
     private final StoreView view;
     private final String namespace;
     private final OwnerEligibility owners;
@@ -56,9 +68,16 @@ final class NamespaceSnapshot {
      * @param capacity 0 if there is no limit
      * @param isCandidate true if it has a worker or the policy selects it; false if it merely owns shards
      */
-    private record NodeInfo(Peer peer, double weight, double capacity, boolean isCandidate) {}
+    private record NodeInfo(
+            String region,
+            String zone,
+            Optional<PeerHealth> health,
+            double weight,
+            double capacity,
+            boolean isCandidate) {}
 
-    private NamespaceSnapshot(StoreView view, String namespace) {
+    private NamespaceSnapshot(StoreView view, String namespace, ReadMemory memory) {
+        this.memory = memory;
         this.view = view;
         this.namespace = namespace;
         this.owners = new OwnerEligibility(view, namespace);
@@ -66,8 +85,8 @@ final class NamespaceSnapshot {
         this.usesNamespaceLabel = FeatureLevel.of(StateRows.read(view)) >= FeatureLevel.REFERENCES;
     }
 
-    static NamespaceSnapshot read(StoreView view, String namespace) {
-        NamespaceSnapshot snapshot = new NamespaceSnapshot(view, namespace);
+    static NamespaceSnapshot read(StoreView view, String namespace, ReadMemory memory) {
+        NamespaceSnapshot snapshot = new NamespaceSnapshot(view, namespace, memory);
         snapshot.readShards();
         if (snapshot.owners.ownersAreWorkers()) {
             snapshot.readWorkers();
@@ -163,7 +182,15 @@ final class NamespaceSnapshot {
             if (shard.hasHolder() && !isHeld) {
                 expiredHolderShardIds.add(shard.getShardId());
             }
-            shards.add(ShardLoad.of(shard, isHeld));
+            memory.hold(SHARD_BYTES + shard.getShardId().length());
+            shards.add(ShardLoad.of(shard, isHeld, this::shared));
+        });
+    }
+
+    private String shared(String text) {
+        return sharedTexts.computeIfAbsent(text, _ -> {
+            memory.hold(SHARED_TEXT_BYTES + ReadMemory.textBytes(text));
+            return text;
         });
     }
 
@@ -190,7 +217,7 @@ final class NamespaceSnapshot {
             for (String owner : currentOwners) {
                 Peer peer = owner.isEmpty() ? null : PEER.get(view, PEER.ref(owner));
                 if (peer != null) {
-                    ownerGroups.add(peerGroup(peer));
+                    ownerGroups.add(peerGroup(peer).stream().map(this::shared).toList());
                 }
             }
         }
@@ -219,26 +246,28 @@ final class NamespaceSnapshot {
     }
 
     private void addNode(String id, @Nullable Peer peer, double weight, double capacity, boolean isCandidate) {
+        memory.hold(NODE_BYTES + id.length());
+        Peer known = peer == null ? Peer.getDefaultInstance() : peer;
+        Optional<PeerHealth> health = known.hasHealth() ? Optional.of(known.getHealth()) : Optional.empty();
         nodeInfoById.put(
-                id, new NodeInfo(peer == null ? Peer.getDefaultInstance() : peer, weight, capacity, isCandidate));
+                id,
+                new NodeInfo(
+                        shared(known.getRegion()), shared(known.getZone()), health, weight, capacity, isCandidate));
     }
 
     /** Builds the nodes. Health is relative to the other nodes, and poor health lowers a node's weight. */
     private void buildNodes() {
         RelativeHealth relativeHealth = RelativeHealth.of(nodeInfoById.values().stream()
-                .map(NodeInfo::peer)
-                .filter(Peer::hasHealth)
-                .map(Peer::getHealth)
+                .flatMap(nodeInfo -> nodeInfo.health().stream())
                 .toList());
         nodeInfoById.forEach((id, nodeInfo) -> {
             OwnerEligibility.Eligibility eligibility = owners.eligibility(id);
-            Peer peer = nodeInfo.peer();
             // From 0 (overloaded) to 1 (healthy), so the weight below is at most halved.
-            double health = relativeHealth.health(peer.getHealth());
+            double health = relativeHealth.health(nodeInfo.health().orElse(PeerHealth.getDefaultInstance()));
             nodes.put(
                     id,
                     new Node(
-                            new Candidate(id, nodeInfo.weight() * (1 + health) / 2, peer.getRegion(), peer.getZone()),
+                            new Candidate(id, nodeInfo.weight() * (1 + health) / 2, nodeInfo.region(), nodeInfo.zone()),
                             nodeInfo.capacity() == 0 ? Double.POSITIVE_INFINITY : nodeInfo.capacity(),
                             health,
                             nodeInfo.isCandidate() && eligibility.refusal() == null,

@@ -2,6 +2,7 @@ package io.meshkit.domain.rebalance;
 
 import static io.meshkit.domain.peers.PeerKind.PEER;
 
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.shards.ShardKind;
@@ -15,6 +16,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import java.util.Arrays;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Finds the shard namespaces that the rebalancer, which moves shards between peers (service instances), has to examine.
@@ -22,12 +24,18 @@ import java.util.TreeSet;
  * shards it has. Results are sorted.
  */
 public final class Namespaces {
+    /** The heap of a name in a set, without its characters. */
+    private static final int NAME_BYTES = 96;
+
     private Namespaces() {}
 
     /** Returns the namespaces that have shards, a rebalance policy or plans. */
-    public static TreeSet<String> all(StoreView view) {
+    public static TreeSet<String> all(StoreView view, ReadMemory memory) {
         TreeSet<String> namespaces = withPolicyOrPlans(view);
-        collectNamespaces(view, Tables.RECORDS, tag(RowKeys.SHARD), namespaces);
+        collectNamespaces(view, Tables.RECORDS, tag(RowKeys.SHARD), namespace -> {
+            memory.hold(NAME_BYTES + namespace.length());
+            namespaces.add(namespace);
+        });
         return namespaces;
     }
 
@@ -36,8 +44,8 @@ public final class Namespaces {
      */
     public static TreeSet<String> withPolicyOrPlans(StoreView view) {
         TreeSet<String> namespaces = new TreeSet<>();
-        collectNamespaces(view, Tables.RECORDS, tag(RowKeys.REBALANCE_POLICY), namespaces);
-        collectNamespaces(view, Tables.RECORDS, tag(RowKeys.REBALANCE_PLAN), namespaces);
+        collectNamespaces(view, Tables.RECORDS, tag(RowKeys.REBALANCE_POLICY), namespaces::add);
+        collectNamespaces(view, Tables.RECORDS, tag(RowKeys.REBALANCE_PLAN), namespaces::add);
         return namespaces;
     }
 
@@ -59,8 +67,8 @@ public final class Namespaces {
         TreeSet<String> namespaces = new TreeSet<>();
         Peer peer = PEER.get(view, PEER.ref(peerId));
         if (peer == null || peer.getStatus() == PeerStatus.PEER_STATUS_LEFT || peer.getHandsOver()) {
-            collectNamespaces(view, Tables.INDEX, ShardKind.byOwnerPrefix(peerId), namespaces);
-            collectNamespaces(view, Tables.INDEX, ShardKind.byLeaderPrefix(peerId), namespaces);
+            collectNamespaces(view, Tables.INDEX, ShardKind.byOwnerPrefix(peerId), namespaces::add);
+            collectNamespaces(view, Tables.INDEX, ShardKind.byLeaderPrefix(peerId), namespaces::add);
         }
         return namespaces;
     }
@@ -69,8 +77,8 @@ public final class Namespaces {
         return new KeyWriter().tag(tag).toBytes();
     }
 
-    /** Adds each distinct namespace that follows the prefix in the table's keys. */
-    private static void collectNamespaces(StoreView view, Table table, byte[] prefix, TreeSet<String> namespaces) {
+    /** Passes on each distinct namespace that follows the prefix in the table's keys. */
+    private static void collectNamespaces(StoreView view, Table table, byte[] prefix, Consumer<String> consumer) {
         byte[] from = prefix;
         byte[] to = Keys.prefixEnd(prefix);
         while (from != null) {
@@ -80,7 +88,7 @@ public final class Namespaces {
                 }
                 byte[] key = cursor.key();
                 String namespace = new KeyReader(Arrays.copyOfRange(key, prefix.length, key.length)).text();
-                namespaces.add(namespace);
+                consumer.accept(namespace);
                 byte[] encodedNamespace = new KeyWriter().text(namespace).toBytes();
                 byte[] namespacePrefix = Arrays.copyOf(prefix, prefix.length + encodedNamespace.length);
                 System.arraycopy(encodedNamespace, 0, namespacePrefix, prefix.length, encodedNamespace.length);

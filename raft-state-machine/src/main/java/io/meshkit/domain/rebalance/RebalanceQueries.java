@@ -6,6 +6,7 @@ import static io.meshkit.domain.rebalance.RebalancePolicyKind.REBALANCE_POLICY;
 import io.meshkit.domain.query.Filters;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.query.RecordList;
 import io.meshkit.domain.query.RecordLookup;
 import io.meshkit.domain.validation.Check;
@@ -43,7 +44,7 @@ public final class RebalanceQueries {
         return List.of(
                 new QueryHandler<>(GetRebalancePlanRequest.getDefaultInstance(), RebalanceQueries::getPlan),
                 new QueryHandler<>(ListRebalancePlansRequest.getDefaultInstance(), RebalanceQueries::listPlans),
-                new QueryHandler<>(ListRebalanceStatusRequest.getDefaultInstance(), RebalanceQueries::listStatus));
+                QueryHandler.collecting(ListRebalanceStatusRequest.getDefaultInstance(), RebalanceQueries::listStatus));
     }
 
     private static QueryResult listPolicies(StoreView view, ListRebalancePoliciesRequest request, Check check) {
@@ -68,13 +69,14 @@ public final class RebalanceQueries {
                 .respond(view, request, request.getPage(), ListRebalancePlansResponse.newBuilder(), check);
     }
 
-    private static QueryResult listStatus(StoreView view, ListRebalanceStatusRequest request, Check check) {
+    private static QueryResult listStatus(
+            StoreView view, ListRebalanceStatusRequest request, Check check, ReadMemory memory) {
         check.optionalId("namespace", request.getNamespace());
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
         return new QueryResult.Answered(ListRebalanceStatusResponse.newBuilder()
-                .addAllStatuses(RebalanceStatuses.compute(view, request.getNamespace()))
+                .addAllStatuses(RebalanceStatuses.compute(view, request.getNamespace(), memory))
                 .build());
     }
 }

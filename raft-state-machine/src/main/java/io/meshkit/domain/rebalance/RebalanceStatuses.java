@@ -1,6 +1,9 @@
 package io.meshkit.domain.rebalance;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RebalanceMove;
@@ -8,6 +11,7 @@ import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.RebalanceState;
 import io.meshkit.v1.RebalanceStatus;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,18 +23,48 @@ import org.jspecify.annotations.Nullable;
  * "held" if the two are the same, "moving" if they differ, and "evicted" if its owner may no longer keep it.
  */
 public final class RebalanceStatuses {
+    /** The heap of a status or of one of its loads, without their texts. */
+    private static final long MESSAGE_BYTES = 128;
+
     private RebalanceStatuses() {}
 
     /** Returns the status of the namespace, or of all namespaces if the name is empty. */
-    public static List<RebalanceStatus> compute(StoreView view, String namespace) {
+    public static List<RebalanceStatus> compute(StoreView view, String namespace, ReadMemory memory) {
         long nowMs = StateRows.read(view).getTimeMs();
-        List<String> namespaces = namespace.isEmpty() ? List.copyOf(Namespaces.all(view)) : List.of(namespace);
-        return namespaces.stream()
-                .map(name -> {
-                    NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, name);
-                    return compute(snapshot, snapshot.balancer(), Plans.list(view, name), nowMs);
-                })
-                .toList();
+        List<String> namespaces = namespace.isEmpty() ? List.copyOf(Namespaces.all(view, memory)) : List.of(namespace);
+        List<RebalanceStatus> statuses = new ArrayList<>();
+        long responseBytes = 0;
+        for (String name : namespaces) {
+            long[] snapshotBytes = {0};
+            RebalanceStatus status;
+            try {
+                NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, name, bytes -> {
+                    snapshotBytes[0] += bytes;
+                    memory.hold(bytes);
+                });
+                status = compute(snapshot, snapshot.balancer(), Plans.list(view, name), nowMs);
+            } catch (RegistryException e) {
+                // A namespace that is too large must not hide the others, nor be blamed if they have taken the room.
+                if (e.code() != ErrorCode.LIMIT_EXCEEDED || snapshotBytes[0] < responseBytes) {
+                    throw e;
+                }
+                status = tooLarge(name, e);
+            }
+            long statusBytes = MESSAGE_BYTES * (1 + status.getLoadsCount()) + status.getSerializedSize();
+            memory.hold(statusBytes - snapshotBytes[0]);
+            responseBytes += statusBytes;
+            statuses.add(status);
+        }
+        return statuses;
+    }
+
+    /** Returns the status of a namespace that exceeds its {@link ReadMemory}. */
+    public static RebalanceStatus tooLarge(String namespace, RegistryException cause) {
+        return RebalanceStatus.newBuilder()
+                .setNamespace(namespace)
+                .setState(RebalanceState.REBALANCE_STATE_FAILED)
+                .setDetail(cause.detail().getMessage() + "; split the namespace, or increase the heap")
+                .build();
     }
 
     /** Computes the status of one namespace. The balancer must not have made any move yet. */

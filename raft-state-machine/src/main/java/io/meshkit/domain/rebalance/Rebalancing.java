@@ -5,6 +5,7 @@ import static io.meshkit.domain.peers.PeerKind.PEER;
 import com.google.protobuf.Message;
 import io.meshkit.domain.ownership.OwnerEligibility;
 import io.meshkit.domain.ownership.ShardHolders;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
@@ -60,7 +61,12 @@ public final class Rebalancing {
 
     /** Computes the next action. Pass {@code unevenSinceMs} from the previous result, or 0 on the first call. */
     public static NextAction next(StoreView view, String namespace, long nowMs, long unevenSinceMs) {
-        return new Rebalancing(view, NamespaceSnapshot.read(view, namespace), nowMs).next(unevenSinceMs);
+        return next(view, namespace, nowMs, unevenSinceMs, ReadMemory.UNLIMITED);
+    }
+
+    /** Computes the next action within a limit on memory. */
+    public static NextAction next(StoreView view, String namespace, long nowMs, long unevenSinceMs, ReadMemory memory) {
+        return new Rebalancing(view, NamespaceSnapshot.read(view, namespace, memory), nowMs).next(unevenSinceMs);
     }
 
     private NextAction next(long unevenSinceMs) {
@@ -159,7 +165,12 @@ public final class Rebalancing {
      * @param force true to ignore its limit on the plan's size too
      */
     public static RebalanceProposal computeMoves(StoreView view, String namespace, boolean force) {
-        NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, namespace);
+        return computeMoves(view, namespace, force, ReadMemory.UNLIMITED);
+    }
+
+    /** Computes the moves within a limit on memory. */
+    public static RebalanceProposal computeMoves(StoreView view, String namespace, boolean force, ReadMemory memory) {
+        NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, namespace, memory);
         Balancer balancer = snapshot.balancer();
         List<RebalanceMove> moves = balancer.balance(force ? DomainLimits.PLAN_MOVES_MAX : planMovesMax(snapshot));
         return RebalanceProposal.newBuilder()
@@ -169,8 +180,9 @@ public final class Rebalancing {
     }
 
     /** Computes each node's load after the given moves, ignoring those with an unknown shard or node. */
-    public static RebalanceProposal previewMoves(StoreView view, String namespace, List<RebalanceMove> moves) {
-        NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, namespace);
+    public static RebalanceProposal previewMoves(
+            StoreView view, String namespace, List<RebalanceMove> moves, ReadMemory memory) {
+        NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, namespace, memory);
         ShardDistribution distribution = snapshot.balancer().distribution();
         for (RebalanceMove move : moves) {
             int targetIndex = distribution.indexOf(move.getToNodeId());

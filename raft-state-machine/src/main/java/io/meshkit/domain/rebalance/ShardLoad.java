@@ -2,6 +2,7 @@ package io.meshkit.domain.rebalance;
 
 import io.meshkit.domain.placement.PlacementLabels;
 import io.meshkit.v1.Shard;
+import java.util.function.UnaryOperator;
 
 /**
  * The properties of a shard that the balancer needs to place it. Each string is empty if the shard has no such value.
@@ -20,16 +21,17 @@ record ShardLoad(
      * Extracts the properties from a shard record.
      *
      * @param isHeld true if the lease of the shard's holder still exists
+     * @param shared returns one instance for equal strings, because many shards have the same owner
      */
-    static ShardLoad of(Shard shard, boolean isHeld) {
+    static ShardLoad of(Shard shard, boolean isHeld, UnaryOperator<String> shared) {
         return new ShardLoad(
                 shard.getShardId(),
-                shard.getOwnerNodeId(),
-                shard.getLeaderId(),
-                isHeld ? shard.getHolder().getNodeId() : "",
+                shared.apply(shard.getOwnerNodeId()),
+                shared.apply(shard.getLeaderId()),
+                isHeld ? shared.apply(shard.getHolder().getNodeId()) : "",
                 shard.getOwnerEpoch(),
                 shard.getCapacityHint() > 0 ? shard.getCapacityHint() : 1,
-                PlacementLabels.locality(shard),
-                PlacementLabels.spreadGroup(shard));
+                shared.apply(PlacementLabels.locality(shard)),
+                shared.apply(PlacementLabels.spreadGroup(shard)));
     }
 }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,13 +56,14 @@ public final class ResolvedService {
      * Resolves the service from its peers and their clusters.
      *
      * @param instances the service's peers, sorted by id
+     * @param clusters returns the order of the clusters of the given instances
      * @param holders maps each shard id to the peer that serves it; empty unless the service routes by shard
      * @param nameTaken true if DNS resolves the name to another service, whose name differs only in case
      */
     public ResolvedService(
             Service service,
             Collection<ServiceInstance> instances,
-            ClusterOrder clusters,
+            Function<List<ServiceInstance>, ClusterOrder> clusters,
             SortedMap<String, String> holders,
             boolean nameTaken,
             int featureLevel) {
@@ -74,7 +76,7 @@ public final class ResolvedService {
         this.instances = instances.stream()
                 .filter(instance -> !instance.inOtherNamespace() || holderPeerIds.contains(instance.peerId()))
                 .toList();
-        this.clusters = featureLevel >= FeatureLevel.LOCAL_RANKING ? clusters.forService(this.instances) : clusters;
+        this.clusters = clusters.apply(this.instances);
         this.holders = holders;
         this.protocol = commonProtocol();
         TreeSet<String> seenAddresses = new TreeSet<>();

@@ -1,5 +1,6 @@
 package io.meshkit.domain.services;
 
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerDown;
@@ -36,6 +37,22 @@ public record ServiceInstance(
         boolean inOtherNamespace) {
     private static final String SUSPECT = "suspect";
     private static final String LEFT = "left";
+    /** The objects of an instance, and its entries in a resolved service. */
+    private static final int OVERHEAD_BYTES = 640;
+
+    /** Estimates the heap that the instance takes as part of a resolved service. */
+    public long heapBytes() {
+        return OVERHEAD_BYTES
+                + ReadMemory.textBytes(
+                        peerId,
+                        address == null ? "" : address.host(),
+                        transport,
+                        location.region(),
+                        location.zone(),
+                        clusterId,
+                        down == null ? "" : down.getMessage())
+                + (long) Long.BYTES * subsets.size();
+    }
 
     /** Returns this instance as available if it is merely suspect, that is, has missed its keep-alives. */
     ServiceInstance ignoringSuspicion() {

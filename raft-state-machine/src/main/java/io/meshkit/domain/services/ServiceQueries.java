@@ -5,6 +5,7 @@ import static io.meshkit.domain.services.ServiceKind.SERVICE;
 import io.meshkit.domain.query.Filters;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.query.RecordList;
 import io.meshkit.domain.query.RecordLookup;
 import io.meshkit.domain.validation.Check;
@@ -29,7 +30,7 @@ public final class ServiceQueries {
         return List.of(
                 new QueryHandler<>(GetServiceRequest.getDefaultInstance(), ServiceQueries::get),
                 new QueryHandler<>(ListServicesRequest.getDefaultInstance(), ServiceQueries::list),
-                new QueryHandler<>(ResolveServiceRequest.getDefaultInstance(), ServiceQueries::resolve));
+                QueryHandler.collecting(ResolveServiceRequest.getDefaultInstance(), ServiceQueries::resolve));
     }
 
     private static QueryResult get(StoreView view, GetServiceRequest request, Check check) {
@@ -48,14 +49,14 @@ public final class ServiceQueries {
                 .respond(view, request, request.getPage(), ListServicesResponse.newBuilder(), check);
     }
 
-    private static QueryResult resolve(StoreView view, ResolveServiceRequest request, Check check) {
+    private static QueryResult resolve(StoreView view, ResolveServiceRequest request, Check check, ReadMemory memory) {
         ServiceNames.check("name", request.getName(), check);
         if (!check.text("region", request.getRegion())
                 .text("zone", request.getZone())
                 .isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        ResolvedService resolution = ServiceSources.resolve(view, request.getName());
+        ResolvedService resolution = ServiceSources.resolve(view, request.getName(), memory);
         if (resolution == null) {
             return new QueryResult.Refused(ServiceNames.notFound(request.getName()));
         }

@@ -53,7 +53,7 @@ public final class ServiceSelector {
     }
 
     /** Returns the prefix of index rows that lead to all peers of the service; empty if there is no such index. */
-    Optional<byte[]> indexPrefix(StoreView view) {
+    public Optional<byte[]> indexPrefix(StoreView view) {
         return IndexScans.narrowest(view, PeerIndexes.prefixes(view, "", role(), selector));
     }
 

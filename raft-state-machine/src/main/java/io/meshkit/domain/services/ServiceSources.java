@@ -2,15 +2,14 @@ package io.meshkit.domain.services;
 
 import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
-import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.peers.PeerKind;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.StoreView;
-import io.meshkit.v1.Cluster;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Service;
 import java.util.ArrayList;
@@ -32,14 +31,19 @@ public final class ServiceSources {
     private ServiceSources() {}
 
     /** Resolves the service, or returns null if no service record and no peer role has that name. */
-    public static @Nullable ResolvedService resolve(StoreView view, String name) {
+    public static @Nullable ResolvedService resolve(StoreView view, String name, ReadMemory memory) {
         Service record = SERVICE.get(view, SERVICE.ref(name));
         ServiceSelector selector = record == null ? ServiceSelector.ofRole(name) : new ServiceSelector(record);
         List<ServiceInstance> instances = new ArrayList<>();
         forEachCandidate(
                 view,
                 selector,
-                peer -> Optional.ofNullable(selector.instance(peer)).ifPresent(instances::add));
+                peer -> Optional.ofNullable(selector.instance(peer)).ifPresent(instance -> {
+                    memory.hold(instance.heapBytes());
+                    instances.add(instance);
+                }));
+        ClusterSummaries clusters = new ClusterSummaries();
+        int featureLevel = FeatureLevel.of(StateRows.read(view));
         // DNS ignores case, so another service whose name differs only in case may own this DNS name.
         String dnsServiceName = DnsNames.resolve(view, name);
         return record == null && instances.isEmpty()
@@ -47,10 +51,10 @@ public final class ServiceSources {
                 : new ResolvedService(
                         selector.service(),
                         instances,
-                        clusters(view),
+                        members -> clusters.order(view, members, featureLevel),
                         holders(view, selector.service().getShardNamespace()),
                         dnsServiceName != null && !dnsServiceName.equals(name),
-                        FeatureLevel.of(StateRows.read(view)));
+                        featureLevel);
     }
 
     /** Passes a superset of the service's peers to the consumer: those in the selector's index, or else all peers. */
@@ -63,14 +67,8 @@ public final class ServiceSources {
     }
 
     /** Returns the ids of a superset of the service's peers, or empty if no index covers the selector. */
-    public static Optional<Collection<String>> candidates(StoreView view, ServiceSelector selector) {
+    private static Optional<Collection<String>> candidates(StoreView view, ServiceSelector selector) {
         return selector.indexPrefix(view).map(prefix -> IndexScans.names(view, prefix));
-    }
-
-    public static ClusterOrder clusters(StoreView view) {
-        List<Cluster> clusters = new ArrayList<>();
-        ClusterKind.CLUSTER.forEach(view, clusters::add);
-        return new ClusterOrder(clusters);
     }
 
     /** Maps each shard id to the peer that holds it, or to "". Reads at most one shard more than can be routed. */

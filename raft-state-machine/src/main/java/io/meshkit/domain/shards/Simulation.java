@@ -1,9 +1,7 @@
 package io.meshkit.domain.shards;
 
 import io.meshkit.domain.placement.Candidate;
-import io.meshkit.domain.placement.PlacementLabels;
 import io.meshkit.domain.placement.PlacementStrategy;
-import io.meshkit.v1.Shard;
 import io.meshkit.v1.SimulateShardsResponse;
 import io.meshkit.v1.SimulatedAssignment;
 import io.meshkit.v1.SimulatedLoad;
@@ -19,11 +17,15 @@ final class Simulation {
     private final PlacementStrategy strategy;
     private final List<Candidate> candidates;
     private final String namespace;
-    private final List<Shard> shards;
+    private final List<SimulatedAssignment> shards;
     private final TreeMap<String, SimulatedLoad.Builder> loads = new TreeMap<>();
 
     /** Creates a simulation. Both lists must be sorted by id, and there must be at least one candidate. */
-    Simulation(PlacementStrategy strategy, List<Candidate> candidates, String namespace, List<Shard> shards) {
+    Simulation(
+            PlacementStrategy strategy,
+            List<Candidate> candidates,
+            String namespace,
+            List<SimulatedAssignment> shards) {
         this.strategy = strategy;
         this.candidates = candidates;
         this.namespace = namespace;
@@ -38,7 +40,7 @@ final class Simulation {
                 .setStrategyId(strategy.id())
                 .setShards(shards.size());
         long movedCount = 0;
-        for (Shard shard : shards) {
+        for (SimulatedAssignment shard : shards) {
             SimulatedAssignment assignment = simulateAssignment(shard, placer);
             addToLoads(assignment);
             if (assignment.getChangesOwner()) {
@@ -60,18 +62,12 @@ final class Simulation {
                 candidate -> loadOf(candidate.id()).setFairShards(shards.size() * candidate.weight() / totalWeight));
     }
 
-    private static SimulatedAssignment simulateAssignment(Shard shard, PlacementStrategy.Placer placer) {
-        String hint = PlacementLabels.locality(shard);
-        String proposed =
-                placer.place(shard.getNamespace(), shard.getShardId(), hint).id();
-        return SimulatedAssignment.newBuilder()
-                .setNamespace(shard.getNamespace())
-                .setShardId(shard.getShardId())
-                .setCurrentOwnerNodeId(shard.getOwnerNodeId())
+    private static SimulatedAssignment simulateAssignment(SimulatedAssignment shard, PlacementStrategy.Placer placer) {
+        String proposed = placer.place(shard.getNamespace(), shard.getShardId(), shard.getLocalityHint())
+                .id();
+        return shard.toBuilder()
                 .setProposedOwnerNodeId(proposed)
-                .setChangesOwner(!proposed.equals(shard.getOwnerNodeId()))
-                .setCapacityHint(shard.getCapacityHint())
-                .setLocalityHint(hint)
+                .setChangesOwner(!proposed.equals(shard.getCurrentOwnerNodeId()))
                 .build();
     }
 

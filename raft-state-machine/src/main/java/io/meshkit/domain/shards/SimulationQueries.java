@@ -9,6 +9,7 @@ import io.meshkit.domain.placement.PlacementStrategy;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.Range;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.query.RecordLookup;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
@@ -21,6 +22,7 @@ import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.SimulateShardsRequest;
+import io.meshkit.v1.SimulatedAssignment;
 import io.meshkit.v1.SimulationNode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,13 +36,17 @@ import java.util.TreeSet;
  * cost; {@link Simulation} computes the result.
  */
 public final class SimulationQueries {
+    /** The heap of a shard or a node with its part of the response, without their texts. */
+    private static final int ITEM_BYTES = 320;
+
     private SimulationQueries() {}
 
     public static List<QueryHandler<?>> all() {
-        return List.of(new QueryHandler<>(SimulateShardsRequest.getDefaultInstance(), SimulationQueries::simulate));
+        return List.of(
+                QueryHandler.collecting(SimulateShardsRequest.getDefaultInstance(), SimulationQueries::simulate));
     }
 
-    private static QueryResult simulate(StoreView view, SimulateShardsRequest request, Check check) {
+    private static QueryResult simulate(StoreView view, SimulateShardsRequest request, Check check, ReadMemory memory) {
         check.id("namespace", request.getNamespace());
         String strategyId = request.getStrategyId().isEmpty() ? PlacementStrategies.DEFAULT : request.getStrategyId();
         Optional<PlacementStrategy> strategy = PlacementStrategies.find(strategyId);
@@ -50,7 +56,7 @@ public final class SimulationQueries {
                 "unknown strategy: " + Check.quote(strategyId),
                 String.join(", ", PlacementStrategies.ids()));
         List<Candidate> candidates = request.getNodesCount() == 0
-                ? registeredCandidates(view)
+                ? registeredCandidates(view, memory)
                 : requestedCandidates(request.getNodesList(), check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
@@ -72,7 +78,7 @@ public final class SimulationQueries {
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        List<Shard> shards = readShards(view, request.getNamespace());
+        List<SimulatedAssignment> shards = readShards(view, request.getNamespace(), memory);
         if (shards.size() > DomainLimits.SIMULATION_SHARDS_MAX) {
             return new QueryResult.Refused(Errors.ofField(
                     ErrorCode.LIMIT_EXCEEDED,
@@ -117,11 +123,12 @@ public final class SimulationQueries {
     }
 
     /** Returns the active peers, sorted by id. The limit on nodes in a request does not apply to them. */
-    private static List<Candidate> registeredCandidates(StoreView view) {
+    private static List<Candidate> registeredCandidates(StoreView view, ReadMemory memory) {
         List<Candidate> candidates = new ArrayList<>();
         PeerKind.PEER.forEach(view, peer -> {
             if (peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE
                     && peer.getStatus() != PeerStatus.PEER_STATUS_LEFT) {
+                memory.hold(ITEM_BYTES + ReadMemory.textBytes(peer.getId(), peer.getRegion(), peer.getZone()));
                 candidates.add(
                         new Candidate(peer.getId(), PlacementLabels.weight(peer), peer.getRegion(), peer.getZone()));
             }
@@ -129,13 +136,22 @@ public final class SimulationQueries {
         return candidates;
     }
 
-    /** Returns the namespace's shards, sorted by id. Reads at most one more than the limit allows. */
-    private static List<Shard> readShards(StoreView view, String namespace) {
-        List<Shard> shards = new ArrayList<>();
+    /** Returns the current assignments, sorted by shard id. Reads at most one more than the limit allows. */
+    private static List<SimulatedAssignment> readShards(StoreView view, String namespace, ReadMemory memory) {
+        List<SimulatedAssignment> shards = new ArrayList<>();
         try (Cursor cursor = Range.prefix(Tables.RECORDS, ShardKind.namespacePrefix(namespace))
                 .scan(view)) {
             while (cursor.next() && shards.size() <= DomainLimits.SIMULATION_SHARDS_MAX) {
-                shards.add(Bytes.parse(Shard.parser(), cursor.value()));
+                Shard shard = Bytes.parse(Shard.parser(), cursor.value());
+                String locality = PlacementLabels.locality(shard);
+                memory.hold(ITEM_BYTES + ReadMemory.textBytes(shard.getShardId(), shard.getOwnerNodeId(), locality));
+                shards.add(SimulatedAssignment.newBuilder()
+                        .setNamespace(namespace)
+                        .setShardId(shard.getShardId())
+                        .setCurrentOwnerNodeId(shard.getOwnerNodeId())
+                        .setCapacityHint(shard.getCapacityHint())
+                        .setLocalityHint(locality)
+                        .build());
             }
         }
         return shards;

@@ -3,6 +3,8 @@ package io.meshkit.server.compat;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.server.admission.MessageSizes;
+import io.meshkit.server.rpc.ReadHeap;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.DiffShardsRequest;
 import io.meshkit.v1.DiffShardsResponse;
@@ -24,8 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Performs the registry reads behind the legacy OmniRelay control API, which the server supports for existing clients.
@@ -71,13 +73,12 @@ final class ControlReads {
      */
     List<ShardDiff> diffs(ShardFilter filter, long fromPosition, long toPosition, Deadline deadline) {
         DiffShardsRequest request = filter.toDiffRequest(fromPosition, toPosition);
-        List<ShardDiff> diffs = new ArrayList<>();
-        forEachPage(
+        List<ShardDiff> diffs = collectPages(
                 page -> request.toBuilder().setPage(page).build(),
                 DiffShardsResponse.getDefaultInstance(),
                 DiffShardsResponse::getNextCursor,
-                page -> addWithinLimit(
-                        page.getDiffsList(), diffs, "narrow the range, or page through /meshkit/shards/diff"),
+                page -> page.getDiffsList().stream(),
+                "narrow the range, or page through /meshkit/shards/diff",
                 deadline);
         return ShardFeed.withResumablePositions(diffs);
     }
@@ -87,37 +88,38 @@ final class ControlReads {
     }
 
     /**
-     * Returns all peers.
+     * Returns all peers, without their annotations.
      *
      * @throws RegistryException LIMIT_EXCEEDED if there are too many
      */
     List<Peer> peers(Deadline deadline) {
-        List<Peer> peers = new ArrayList<>();
-        forEachPage(
+        return collectPages(
                 page -> ListPeersRequest.newBuilder().setPage(page).build(),
                 ListPeersResponse.getDefaultInstance(),
                 ListPeersResponse::getNextCursor,
-                page -> addWithinLimit(page.getPeersList(), peers, "page through /meshkit/peers"),
+                page -> page.getPeersList().stream().map(ControlReads::withoutAnnotations),
+                "page through /meshkit/peers",
                 deadline);
-        return peers;
+    }
+
+    private static Peer withoutAnnotations(Peer peer) {
+        return peer.toBuilder()
+                .setMeta(peer.getMeta().toBuilder().clearAnnotations())
+                .build();
     }
 
     /** Returns the matching leaderships (records of application leader elections) that currently have a leader. */
     List<Leadership> leaders(ScopeFilter filter, Deadline deadline) {
-        List<Leadership> leaderships = new ArrayList<>();
-        forEachPage(
+        return collectPages(
                 page -> ListLeadershipsRequest.newBuilder().setPage(page).build(),
                 ListLeadershipsResponse.getDefaultInstance(),
                 ListLeadershipsResponse::getNextCursor,
-                page -> addWithinLimit(
-                        page.getLeadershipsList().stream()
-                                .filter(leadership ->
-                                        LeadershipFeed.hasLeader(leadership) && filter.matches(leadership))
-                                .toList(),
-                        leaderships,
-                        "name a scope"),
+                page -> page.getLeadershipsList().stream()
+                        .filter(leadership -> LeadershipFeed.hasLeader(leadership) && filter.matches(leadership))
+                        .map(leadership ->
+                                leadership.toBuilder().clearCandidates().build()),
+                "name a scope",
                 deadline);
-        return leaderships;
     }
 
     /** Returns the status of the leaderships' leases by lease id, omitting those that have ended. */
@@ -134,22 +136,30 @@ final class ControlReads {
         return byId;
     }
 
-    private <R extends Message> void forEachPage(
+    private <R extends Message, T extends Message> List<T> collectPages(
             Function<PageRequest, Message> request,
             R response,
             Function<R, String> nextCursor,
-            Consumer<R> pageConsumer,
+            Function<R, Stream<T>> itemsOfPage,
+            String hint,
             Deadline deadline) {
         String cursor = "";
-        do {
-            PageRequest pageRequest = PageRequest.newBuilder()
-                    .setSize(PAGE_SIZE)
-                    .setCursor(cursor)
-                    .build();
-            R page = reads.read(request.apply(pageRequest), response, deadline);
-            pageConsumer.accept(page);
-            cursor = nextCursor.apply(page);
-        } while (!cursor.isEmpty());
+        List<T> items = new ArrayList<>();
+        try (ReadHeap memory = new ReadHeap()) {
+            do {
+                PageRequest pageRequest = PageRequest.newBuilder()
+                        .setSize(PAGE_SIZE)
+                        .setCursor(cursor)
+                        .build();
+                R page = reads.read(request.apply(pageRequest), response, deadline);
+                List<T> pageItems = itemsOfPage.apply(page).toList();
+                pageItems.forEach(
+                        item -> memory.hold(2L * item.getSerializedSize() + MessageSizes.objectOverhead(item)));
+                addWithinLimit(pageItems, items, hint);
+                cursor = nextCursor.apply(page);
+            } while (!cursor.isEmpty());
+        }
+        return items;
     }
 
     private static <T> void addWithinLimit(List<T> page, List<T> items, String hint) {

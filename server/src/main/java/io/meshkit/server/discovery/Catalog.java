@@ -5,18 +5,19 @@ import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.protobuf.ByteString;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.services.ClusterOrder;
+import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.services.ClusterSummaries;
 import io.meshkit.domain.services.DnsNames;
 import io.meshkit.domain.services.ResolvedService;
-import io.meshkit.domain.services.ServiceInstance;
-import io.meshkit.domain.services.ServiceSelector;
 import io.meshkit.domain.services.ServiceSources;
 import io.meshkit.domain.watch.WatchTopics;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Service;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -27,7 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * The in-memory index from which a node serves service discovery (xDS, DNS and Prometheus). It maps each service name
  * to its {@link ResolvedService}, the peers (service instances) that currently belong to it. A service is defined by a
  * service record, or implicitly by a peer role.
+ *
+ * <p>It keeps only the fields that discovery uses, within a quarter of the heap. When that is full, the
+ * {@link CatalogLimit} chooses records to leave out until there is room again.
  *
  * <p>Updates are incremental: only the services that a change affects are resolved again. One thread may update it
  * while any number read.
@@ -61,21 +65,21 @@ public final class Catalog {
 
     private final SetMultimap<String, String> recordsByNamespace = HashMultimap.create();
     private final Map<String, ServiceMembers> membersByRole = new HashMap<>();
-    private ClusterOrder clusters = new ClusterOrder(List.of());
+    private final CatalogLimit limit;
+    private ClusterSummaries clusters = new ClusterSummaries();
     private int featureLevel;
     private volatile long revision;
 
-    private record ServiceMembers(ServiceSelector selector, TreeMap<String, ServiceInstance> instances) {
-        ServiceMembers(ServiceSelector selector) {
-            this(selector, new TreeMap<>());
-        }
+    public Catalog() {
+        this(Runtime.getRuntime().maxMemory() / 4);
+    }
 
-        /** Adds, updates or removes the peer. Returns true if that changed the service. */
-        boolean put(String id, @Nullable Peer peer) {
-            ServiceInstance current = peer == null ? null : selector.instance(peer);
-            // Store or remove the instance, and compare it with the previous one.
-            return !Objects.equals(current, current == null ? instances.remove(id) : instances.put(id, current));
-        }
+    Catalog(long bytesMax) {
+        this.limit = new CatalogLimit(bytesMax);
+    }
+
+    CatalogLimit limit() {
+        return limit;
     }
 
     public @Nullable ResolvedService service(String name) {
@@ -111,26 +115,104 @@ public final class Catalog {
     /** Applies the changes, and returns the names of the services that may have changed. */
     Set<String> update(StoreView view, CatalogChanges changes) {
         if (changes.rebuildAll) {
+            clusters = new ClusterSummaries();
+            CatalogChanges leftOut = limit.leftOut();
+            changes.peers.addAll(leftOut.peers);
+            changes.services.addAll(leftOut.services);
             changes.peers.addAll(peers.ids());
             changes.services.addAll(membersByRecord.keySet());
             PEER.forEach(view, peer -> changes.peers.add(peer.getId()));
             SERVICE.forEach(view, service -> changes.services.add(service.getName()));
         }
-        Set<String> changed = new HashSet<>(changes.services);
-        changes.services.forEach(this::removeRecord);
-        changes.peers.forEach(id -> putPeer(id, PEER.get(view, PEER.ref(id)), changed));
-        changes.services.forEach(name ->
-                Optional.ofNullable(SERVICE.get(view, SERVICE.ref(name))).ifPresent(record -> putRecord(view, record)));
-        if (changes.rebuildAll || changes.clustersChanged) {
-            clusters = ServiceSources.clusters(view);
+        Set<String> changed = new HashSet<>();
+        load(view, changes, changed);
+        int leftOutCount;
+        do {
+            leftOutCount = limit.leftOutCount();
+            load(view, limit.fittingAgain(), changed);
+        } while (limit.leftOutCount() < leftOutCount);
+        limit.logEvictions();
+        changes.clusters.forEach(clusters::forget);
+        if (changes.rebuildAll || changes.featureLevelChanged) {
             featureLevel = StateMeta.featureLevel(view);
             changed.addAll(resolvedServices.keySet());
+        } else if (!changes.clusters.isEmpty()) {
+            services().stream()
+                    .filter(service -> service.clusters().dependsOn(changes.clusters))
+                    .forEach(service -> changed.add(service.service().getName()));
         }
-        changes.namespaces.forEach(namespace -> changed.addAll(recordsByNamespace.get(namespace)));
         updateDnsNameIndex(changed);
         changed.forEach(name -> resolve(view, name));
         revision = StateMeta.revision(view);
         return changed;
+    }
+
+    /** Reads the changed peers, service records and shards. */
+    private void load(StoreView view, CatalogChanges changes, Set<String> changed) {
+        changed.addAll(changes.services);
+        changes.services.forEach(this::removeRecord);
+        changes.services.forEach(limit::removeService);
+        for (String id : changes.peers) {
+            limit.removePeer(id);
+            putPeer(id, PEER.get(view, PEER.ref(id)), changed);
+        }
+        // Services that use the same index share one pass over its peers. An empty prefix stands for all peers.
+        SetMultimap<ByteString, String> recordsByIndex = HashMultimap.create();
+        for (String name : changes.services) {
+            Service record = SERVICE.get(view, SERVICE.ref(name));
+            if (record != null) {
+                ServiceMembers members = ServiceMembers.ofRecord(record);
+                recordsByIndex.put(
+                        members.selector
+                                .indexPrefix(view)
+                                .map(ByteString::copyFrom)
+                                .orElse(ByteString.EMPTY),
+                        name);
+                changes.namespaces.add(record.getShardNamespace());
+                putRecord(members);
+                charge(members, changed);
+            }
+        }
+        recordsByIndex.asMap().forEach((prefix, names) -> loadMembers(view, prefix, new ArrayList<>(names), changed));
+        changes.namespaces.forEach(namespace -> loadHolders(view, namespace, changed));
+    }
+
+    /** The view may already contain peer changes whose update is still queued. That update will then change nothing. */
+    private void loadMembers(StoreView view, ByteString indexPrefix, List<String> names, Set<String> changed) {
+        for (String id : indexPrefix.isEmpty() ? peers.ids() : IndexScans.names(view, indexPrefix.toByteArray())) {
+            names.retainAll(membersByRecord.keySet());
+            if (!names.isEmpty() && !limit.isPeerLeftOut(id)) {
+                Peer peer = PEER.get(view, PEER.ref(id));
+                names.forEach(name -> putMember(name, id, peer, changed));
+            }
+        }
+    }
+
+    private void loadHolders(StoreView view, String namespace, Set<String> changed) {
+        if (namespace.isEmpty() || !recordsByNamespace.containsKey(namespace)) {
+            return;
+        }
+        SortedMap<String, String> holders = ServiceSources.holders(view, namespace);
+        for (String name : List.copyOf(recordsByNamespace.get(namespace))) {
+            ServiceMembers members = membersByRecord.get(name);
+            if (members != null && !members.holders().equals(holders)) {
+                members.setHolders(holders);
+                charge(members, changed);
+            }
+        }
+    }
+
+    /** Notes that the service record has changed, and makes room for its new size. */
+    private void charge(ServiceMembers members, Set<String> changed) {
+        changed.add(members.service().getName());
+        drop(limit.putService(members.service(), members.bytes()), changed);
+    }
+
+    private void drop(CatalogChanges records, Set<String> changed) {
+        // Services go first, because removing a peer charges its services again.
+        records.services.forEach(this::removeRecord);
+        changed.addAll(records.services);
+        records.peers.forEach(id -> putPeer(id, null, changed));
     }
 
     /**
@@ -167,47 +249,51 @@ public final class Catalog {
                 .distinct()
                 .filter(role -> !role.isEmpty())
                 .forEach(role -> {
-                    ServiceMembers members = membersByRole.computeIfAbsent(
-                            role, unused -> new ServiceMembers(ServiceSelector.ofRole(role)));
+                    ServiceMembers members = membersByRole.computeIfAbsent(role, ServiceMembers::ofRole);
                     if (members.put(id, peer) || sharesDnsName(role)) {
                         changed.add(role);
                     }
-                    if (members.instances().isEmpty()) {
+                    if (members.instances.isEmpty()) {
                         membersByRole.remove(role);
+                        // Roles that were left out at once must not pile up during a rebuild.
+                        if (!resolvedServices.containsKey(role)
+                                && !membersByRecord.containsKey(role)
+                                && !namesByDnsName.containsEntry(ServiceRules.dnsName(role), role)) {
+                            changed.remove(role);
+                        }
                     }
                 });
+        if (peer != null) {
+            ServiceMembers role = membersByRole.get(peer.getRole());
+            long bytes = peers.heapBytes(id) + (role == null ? 0 : role.bytesOf(role.instances.get(id)));
+            drop(limit.putPeer(id, peer, bytes), changed);
+        }
         Set<String> affectedServices = new HashSet<>(recordsByPeer.get(id));
         if (peer != null) {
             WatchTopics.of(peer).forEach(topic -> affectedServices.addAll(recordsByTopic.get(topic)));
         }
-        for (String name : affectedServices) {
-            if (putMember(name, Objects.requireNonNull(membersByRecord.get(name)), id, peer)) {
-                changed.add(name);
-            }
-        }
+        affectedServices.forEach(name -> putMember(name, id, peer, changed));
     }
 
-    /** Updates the peer's membership in a service record. Returns true if the service changed. */
-    private boolean putMember(String name, ServiceMembers members, String id, @Nullable Peer peer) {
-        // A null peer, or one that the selector does not match, is removed from the service.
-        boolean changed = members.put(id, peer);
-        if (members.instances().containsKey(id)) {
+    /** Updates the peer's membership in a service record. Either may just have been left out. */
+    private void putMember(String name, String id, @Nullable Peer peer, Set<String> changed) {
+        ServiceMembers members = membersByRecord.get(name);
+        if (members == null || !members.put(id, limit.isPeerLeftOut(id) ? null : peer)) {
+            return;
+        }
+        if (members.instances.containsKey(id)) {
             recordsByPeer.put(id, name);
         } else {
             recordsByPeer.remove(id, name);
         }
-        return changed;
+        charge(members, changed);
     }
 
-    private void putRecord(StoreView view, Service record) {
-        ServiceMembers members = new ServiceMembers(new ServiceSelector(record));
-        // The view may already contain peer changes whose update is still queued. That update will then change nothing.
-        ServiceSources.candidates(view, members.selector())
-                .orElse(peers.ids())
-                .forEach(id -> putMember(record.getName(), members, id, PEER.get(view, PEER.ref(id))));
+    private void putRecord(ServiceMembers members) {
+        Service record = members.service();
         membersByRecord.put(record.getName(), members);
         String leastUsedTopic = Collections.min(
-                WatchTopics.of(members.selector()),
+                WatchTopics.of(members.selector),
                 Comparator.comparingInt(topic -> recordsByTopic.get(topic).size()));
         recordsByTopic.put(leastUsedTopic, record.getName());
         recordsByNamespace.put(record.getShardNamespace(), record.getName());
@@ -216,23 +302,23 @@ public final class Catalog {
     private void removeRecord(String name) {
         ServiceMembers members = membersByRecord.remove(name);
         if (members != null) {
-            members.instances().keySet().forEach(id -> recordsByPeer.remove(id, name));
-            WatchTopics.of(members.selector()).forEach(topic -> recordsByTopic.remove(topic, name));
-            recordsByNamespace.remove(members.selector().service().getShardNamespace(), name);
+            members.instances.keySet().forEach(id -> recordsByPeer.remove(id, name));
+            WatchTopics.of(members.selector).forEach(topic -> recordsByTopic.remove(topic, name));
+            recordsByNamespace.remove(members.service().getShardNamespace(), name);
         }
     }
 
     private void resolve(StoreView view, String name) {
         ServiceMembers members =
                 membersByRecord.containsKey(name) ? membersByRecord.get(name) : membersByRole.get(name);
-        ResolvedService current = members == null
+        // A role must not stand in for a record that is left out, which may restrict the peers or require TLS.
+        ResolvedService current = members == null || limit.isServiceLeftOut(name)
                 ? null
                 : new ResolvedService(
-                        members.selector().service(),
-                        members.instances().values(),
-                        clusters,
-                        ServiceSources.holders(
-                                view, members.selector().service().getShardNamespace()),
+                        members.service(),
+                        members.instances.values(),
+                        instances -> clusters.order(view, instances, featureLevel),
+                        members.holders(),
                         isNameTaken(view, name),
                         featureLevel);
         ResolvedService previous =

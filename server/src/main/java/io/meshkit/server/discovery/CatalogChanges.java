@@ -16,7 +16,8 @@ final class CatalogChanges {
     final Set<String> peers = new HashSet<>();
     final Set<String> services = new HashSet<>();
     final Set<String> namespaces = new HashSet<>();
-    boolean clustersChanged;
+    final Set<String> clusters = new HashSet<>();
+    boolean featureLevelChanged;
     boolean rebuildAll;
 
     /** Adds the changes of one applied Raft log entry. */
@@ -31,7 +32,7 @@ final class CatalogChanges {
         switch (change.getKind()) {
             case "peer" -> peers.add(change.getName());
             case "service" -> services.add(change.getName());
-            case "cluster" -> clustersChanged = true;
+            case "cluster" -> clusters.add(change.getName());
             case "shard" -> {
                 // A shard affects discovery only if it is created or deleted, or its holder (the worker that serves it)
                 // changes.
@@ -50,6 +51,11 @@ final class CatalogChanges {
     }
 
     boolean isEmpty() {
-        return !rebuildAll && !clustersChanged && peers.isEmpty() && services.isEmpty() && namespaces.isEmpty();
+        return !rebuildAll
+                && !featureLevelChanged
+                && clusters.isEmpty()
+                && peers.isEmpty()
+                && services.isEmpty()
+                && namespaces.isEmpty();
     }
 }

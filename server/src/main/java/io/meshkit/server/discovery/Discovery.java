@@ -74,7 +74,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
     private synchronized void recordChanges(Applied applied) {
         changes.record(applied);
         // The rules of resolution depend on the feature level.
-        changes.clustersChanged |= applied.featureLevel() != featureLevel;
+        changes.featureLevelChanged |= applied.featureLevel() != featureLevel;
         featureLevel = applied.featureLevel();
         if (!changes.isEmpty()) {
             notifyAll();

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class PeerDirectory {
     /** The most bytes of endpoints stored per peer. That is enough for all 64 endpoints if they have IPv4 addresses. */
     static final int ENDPOINT_BYTES_MAX = 2 << 10;
+
+    /** The heap of a peer's entries, without its id and summary. */
+    private static final int ENTRY_BYTES = 128;
 
     /** Sorts ids that differ only in case next to each other, because DNS cannot distinguish them. */
     private static final Comparator<String> ID_ORDER =
@@ -63,6 +67,11 @@ final class PeerDirectory {
             }
         }
         return summary.build();
+    }
+
+    /** Estimates the heap of a stored peer. */
+    long heapBytes(String id) {
+        return ENTRY_BYTES + 2L * id.length() + Objects.requireNonNull(summariesById.get(id)).length;
     }
 
     Set<String> ids() {

@@ -4,7 +4,9 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.leases.HoldTexts;
 import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceFindings;
@@ -88,7 +90,10 @@ public record ServiceStatuses(
         freshness.confirm(deadline);
         List<ServiceStatus> matchingStatuses = statuses(name, leaseSummary.apply(deadline));
         if (matchingStatuses.isEmpty() && !name.isEmpty()) {
-            throw new RegistryException(ServiceNames.notFound(name));
+            throw catalog.limit()
+                    .describeLeftOut(List.of(name))
+                    .map(message -> RegistryException.of(ErrorCode.LIMIT_EXCEEDED, message, CatalogLimit.HINT))
+                    .orElseGet(() -> new RegistryException(ServiceNames.notFound(name)));
         }
         return GetServiceStatusResponse.newBuilder()
                 .setNode(node)
@@ -133,6 +138,10 @@ public record ServiceStatuses(
                     .addAllFindings(ServiceFindings.diagnose(resolution));
             Optional.ofNullable(overlaps.get(name)).ifPresent(status::addFindings);
             Optional.ofNullable(refusals.get(name)).map(this::rejectionFinding).ifPresent(status::addFindings);
+            catalog.limit()
+                    .describeLeftOut(ServiceRules.roles(resolution.service()))
+                    .map(this::limitFinding)
+                    .ifPresent(status::addFindings);
             statuses.add(status.build());
         }
         return statuses;
@@ -153,6 +162,12 @@ public record ServiceStatuses(
                 ? List.of()
                 : List.of(ServiceFindings.createFinding(
                         ServiceFindingKind.SERVICE_FINDING_KIND_EXPIRY_HELD, HoldTexts.describe(leases, count, roles)));
+    }
+
+    private ServiceFinding limitFinding(String message) {
+        return ServiceFindings.createFinding(
+                ServiceFindingKind.SERVICE_FINDING_KIND_REFUSED,
+                "on " + node + ", " + message + "; " + CatalogLimit.HINT);
     }
 
     private ServiceFinding rejectionFinding(TreeMap<String, String> reasons) {

@@ -7,6 +7,7 @@ import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.rpc.NodeRpcHandlers;
+import io.meshkit.server.rpc.ReadHeap;
 import io.meshkit.server.rpc.RequestPreprocessors;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.CreateRebalancePlanRequest;
@@ -41,7 +42,8 @@ public final class PlanPreprocessor {
                     "the request sets the field found",
                     "leave it out: the registry computes it. Put your own moves in the field moves");
         }
-        try (StoreSnapshot view = replica.snapshot()) {
+        try (StoreSnapshot view = replica.snapshot();
+                ReadHeap memory = new ReadHeap()) {
             // If the request lists its own moves, only the resulting load of each worker is computed. The identity
             // function leaves the response unchanged.
             return new RequestPreprocessors.PreprocessedRequest(
@@ -49,9 +51,12 @@ public final class PlanPreprocessor {
                             .setFound(
                                     planRequest.getMovesCount() == 0
                                             ? Rebalancing.computeMoves(
-                                                    view, planRequest.getNamespace(), planRequest.getForce())
+                                                    view, planRequest.getNamespace(), planRequest.getForce(), memory)
                                             : Rebalancing.previewMoves(
-                                                    view, planRequest.getNamespace(), planRequest.getMovesList()))
+                                                    view,
+                                                    planRequest.getNamespace(),
+                                                    planRequest.getMovesList(),
+                                                    memory))
                             .build(),
                     UnaryOperator.identity());
         }

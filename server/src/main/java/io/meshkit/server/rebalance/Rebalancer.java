@@ -1,6 +1,7 @@
 package io.meshkit.server.rebalance;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Applied;
@@ -9,10 +10,12 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rebalance.DepartingPeers;
 import io.meshkit.domain.rebalance.Namespaces;
+import io.meshkit.domain.rebalance.RebalanceStatuses;
 import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.rpc.ReadHeap;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
@@ -57,6 +60,8 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
     private static final int SLEEP_FACTOR = 4;
 
     private static final int PROPOSALS_IN_FLIGHT_MAX = 8;
+    /** A round proposes what it has collected once it has more than this, so that it never holds all moves. */
+    private static final int PROPOSALS_COLLECTED_MAX = 64;
 
     private final RebalanceTriggers triggers = new RebalanceTriggers();
     private final RebalanceMetrics metrics;
@@ -156,6 +161,10 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
                 if (previousState.checkAtMs() <= nowMs) {
                     proposals.addAll(examine(view, namespace, nowMs, previousState));
                 }
+                if (proposals.size() > PROPOSALS_COLLECTED_MAX) {
+                    propose(replica, proposals);
+                    proposals.clear();
+                }
             }
             drainingPeers.removeIf(
                     peer -> !RegionStates.mayChangePeer(region, peer) || !DepartingPeers.isHandingOver(view, peer));
@@ -208,7 +217,25 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
 
     private List<Message> examine(StoreView view, String namespace, long nowMs, NamespaceState previousState) {
         long startNanos = System.nanoTime();
-        Rebalancing.NextAction next = Rebalancing.next(view, namespace, nowMs, previousState.unevenSinceMs());
+        Rebalancing.NextAction next;
+        try (ReadHeap memory = new ReadHeap()) {
+            next = Rebalancing.next(view, namespace, nowMs, previousState.unevenSinceMs(), memory);
+        } catch (RegistryException e) {
+            // The lack of memory concerns only this namespace, so the round continues.
+            if (e.code() == ErrorCode.OVERLOADED) {
+                LOG.warn("failed to rebalance namespace {}; will retry: {}", namespace, e.getMessage());
+                namespaces.put(namespace, new NamespaceState(previousState.unevenSinceMs(), nowMs + RETRY_MS));
+                return List.of();
+            }
+            if (e.code() != ErrorCode.LIMIT_EXCEEDED) {
+                throw e;
+            }
+            next = new Rebalancing.NextAction(List.of(), RebalanceStatuses.tooLarge(namespace, e), 0, Long.MAX_VALUE);
+            LOG.warn(
+                    "cannot rebalance namespace {}: {}",
+                    namespace,
+                    next.status().getDetail());
+        }
         boolean isIdle = next.proposals().isEmpty();
         if (isIdle && !Namespaces.hasPolicyOrPlans(view, namespace)) {
             namespaces.remove(namespace);

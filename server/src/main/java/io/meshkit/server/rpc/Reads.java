@@ -168,7 +168,11 @@ public final class Reads {
     }
 
     private static Message execute(ReadInfoFields fields, Message request, StoreView view, ReadInfo info) {
-        return switch (Queries.execute(view, request)) {
+        QueryResult result;
+        try (ReadHeap memory = new ReadHeap()) {
+            result = Queries.execute(view, request, memory);
+        }
+        return switch (result) {
             case QueryResult.Answered answered ->
                 fields.addReadInfoAndEtag(
                         answered.partialResponse(), answered.rows(), withRevision(info, answered.revision()));

@@ -2,6 +2,7 @@ package io.meshkit.server.xds;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -22,5 +23,9 @@ final class ClientVariants {
 
     EncodedResource get(Object key, Supplier<EncodedResource> encoder) {
         return cache.asMap().computeIfAbsent(key, unusedKey -> encoder.get());
+    }
+
+    void removeIf(Predicate<Object> isObsoleteKey) {
+        cache.asMap().keySet().removeIf(isObsoleteKey);
     }
 }

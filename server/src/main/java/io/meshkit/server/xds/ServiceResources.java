@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,13 @@ final class ServiceResources {
         return resolution.protocol() == ServiceProtocol.TCP
                 ? ByteString.EMPTY
                 : EnvoyRoutes.virtualHost(routing, resolution.protocol(), domains);
+    }
+
+    /** Frees the cached variants of resources that have been replaced or removed. */
+    static void release(List<ServiceResources> obsolete, ClientVariants variants) {
+        Set<Object> identities =
+                obsolete.stream().map(resources -> resources.cacheIdentity).collect(Collectors.toSet());
+        variants.removeIf(key -> identities.contains(((Key) key).cacheIdentity()));
     }
 
     Service service() {

@@ -22,9 +22,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -132,6 +134,7 @@ public final class XdsService implements AutoCloseable {
         }
         SortedMap<String, ServiceResources> updatedResources = new TreeMap<>(resources);
         Map<ResourceType, Set<String>> changedNames = new EnumMap<>(ResourceType.class);
+        List<ServiceResources> obsolete = new ArrayList<>();
         for (String service : services) {
             ResolvedService resolution = ServiceRules.fitsXds(service) ? catalog.service(service) : null;
             // If no healthy peer is left, orWithSuspects() includes those that have missed their keep-alives.
@@ -140,6 +143,7 @@ public final class XdsService implements AutoCloseable {
             ServiceResources oldResources = newResources == null
                     ? updatedResources.remove(service)
                     : updatedResources.put(service, newResources);
+            Optional.ofNullable(oldResources).ifPresent(obsolete::add);
             for (ResourceType type : ResourceType.values()) {
                 ServiceResources.changedNames(type, oldResources, newResources)
                         .forEach(name -> changedNames
@@ -153,6 +157,7 @@ public final class XdsService implements AutoCloseable {
         if (!changedNames.isEmpty()) {
             streams.forEach(stream -> stream.onResourcesChanged(updatedResources, changedNames));
         }
+        ServiceResources.release(obsolete, variants);
     }
 
     public boolean hasStreams() {

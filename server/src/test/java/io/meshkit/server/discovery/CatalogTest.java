@@ -2,6 +2,7 @@ package io.meshkit.server.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
@@ -17,6 +18,7 @@ import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.Service;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,8 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CatalogTest {
+    private static final int BYTES_MAX = 256 << 10;
+
     private final FakeReplica replica = new FakeReplica();
-    private final Catalog catalog = new Catalog();
+    private final Catalog catalog = new Catalog(BYTES_MAX);
 
     @BeforeEach
     void raiseLevel() {
@@ -98,6 +102,108 @@ class CatalogTest {
         assertThat(members("by-label")).containsExactly("p");
         tier("p", "bronze");
         assertThat(update(List.of("p"), List.of())).containsExactlyInAnyOrder("by-label", "by-set");
+    }
+
+    private void change(String writer, Message request) {
+        apply(Commands.wrap(request, writer));
+    }
+
+    private void rebuild() {
+        CatalogChanges changes = new CatalogChanges();
+        changes.rebuildAll = true;
+        try (StoreSnapshot view = replica.snapshot()) {
+            catalog.update(view, changes);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bob, shop", "bob, shop-#", "bob-#, shop"})
+    void fullCatalog_omitsOnlyTheLargestTeamsPeers_untilThereIsRoom(String writer, String role) {
+        List<String> ids = IntStream.range(0, 400).mapToObj(i -> "p" + i).toList();
+        for (String id : ids) {
+            change(
+                    writer.replace("#", id),
+                    RegisterPeerRequest.newBuilder()
+                            .setPeer(Peer.newBuilder().setId(id).setRole(role.replace("#", id)))
+                            .build());
+        }
+        update(ids, List.of());
+        List<String> payIds = IntStream.range(10, 60)
+                .mapToObj(i -> "pay-with-a-longer-id-" + i)
+                .toList();
+        payIds.forEach(id -> register(id, "pay"));
+        update(payIds, List.of());
+
+        assertThat(members("pay")).isEqualTo(payIds);
+        assertThat(catalog.limit().bytes()).isLessThanOrEqualTo(BYTES_MAX);
+        assertThat(catalog.limit().describeLeftOut(List.of("pay"))).isEmpty();
+        String omitted = ids.stream()
+                .filter(id -> catalog.peer(id).isEmpty())
+                .findFirst()
+                .orElseThrow();
+        assertThat(catalog.limit().describeLeftOut(List.of(role.replace("#", omitted))))
+                .isPresent();
+
+        List<String> others = ids.stream().filter(id -> !id.equals(omitted)).toList();
+        others.forEach(this::deregister);
+        update(others, List.of());
+        assertThat(members(role.replace("#", omitted))).containsExactly(omitted);
+
+        deregister(omitted);
+        payIds.forEach(this::deregister);
+        rebuild();
+        assertThat(catalog.limit().bytes()).isZero();
+        assertThat(catalog.limit().leftOutCount()).isZero();
+        assertThat(catalog.services()).isEmpty();
+    }
+
+    @Test
+    void recordsThatRepeatAnotherTeamsPeers_areChargedToTheirWriter() {
+        IntStream.range(0, 30).forEach(i -> register("pay-" + i, "pay"));
+        for (int i = 0; i < 30; i++) {
+            Service.Builder copy = Service.newBuilder().setName("copy-" + i).setRole("pay");
+            copy.getMetaBuilder().putAnnotations("note", "unused");
+            change("bob", PutServiceRequest.newBuilder().setService(copy).build());
+        }
+        rebuild();
+
+        assertThat(members("pay")).hasSize(30);
+        assertThat(catalog.services()).hasSizeBetween(2, 15).allSatisfy(service -> {
+            assertThat(service.instances()).hasSize(30);
+            assertThat(service.service().getMeta().getAnnotationsMap()).isEmpty();
+        });
+    }
+
+    @Test
+    void recordThatIsLeftOut_isNotReplacedByItsRole() {
+        register("p", "web");
+        service("web", "web", "a,".repeat(2_000) + "a");
+        rebuild();
+        assertThat(catalog.service("web")).isNull();
+
+        service("web", "web", "");
+        update(List.of(), List.of("web"));
+        assertThat(members("web")).containsExactly("p");
+    }
+
+    @Test
+    void ordinaryPeers_fitTheDefaultHeap_withAServiceRecordAndAnIdentityEach() {
+        for (int i = 0; i < 100; i++) {
+            Peer.Builder peer = Peer.newBuilder()
+                    .setId("orders-7d9f8b6c5d-x" + i)
+                    .setRole("orders")
+                    .setRegion("eu-west-1")
+                    .setZone("eu-west-1a");
+            peer.addEndpointsBuilder().setTransport("grpc").setAddress("10.100.100." + i + ":8080");
+            change(
+                    "spiffe://example.org/orders/" + i,
+                    RegisterPeerRequest.newBuilder().setPeer(peer).build());
+        }
+        service("orders", "orders", "");
+        rebuild();
+
+        // The limit of this test is about a thousandth of the default, as is the number of peers.
+        assertThat(members("orders")).hasSize(100);
     }
 
     private String inDns(String label, String... changedPeers) {

@@ -30,7 +30,7 @@ class ServiceResourcesTest {
                 new ResolvedService(
                         service.build(),
                         List.of(),
-                        new ClusterOrder(List.of()),
+                        _ -> new ClusterOrder(new TreeMap<>()),
                         new TreeMap<>(),
                         false,
                         FeatureLevel.NEWEST),
