@@ -4,6 +4,7 @@ import io.meshkit.v1.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Catalog {
     private static final int VIEWS_MAX = 10_000;
+    /** Service records can repeat the same peers, so the views need a limit of their own. The estimates are generous. */
+    private static final long VIEW_BYTES_MAX = Runtime.getRuntime().maxMemory() / 2;
 
     private record RoleTags(long change, Optional<List<String>> tags) {}
 
@@ -32,7 +35,7 @@ final class Catalog {
     private final LinkedHashMap<String, ServiceView> views = new LinkedHashMap<>(16, 0.75f, true);
 
     private final Object allLock = new Object();
-    private @Nullable Indexed<List<Instance>> all;
+    private volatile @Nullable Indexed<List<Instance>> all;
 
     private final Map<String, RoleTags> tagsByRole = new HashMap<>();
     private @Nullable Map<String, List<String>> consulServices;
@@ -69,7 +72,10 @@ final class Catalog {
         }
         boolean isLoaded = registry.awaitLoaded();
         ServiceView view = view(name);
-        Indexed<List<Instance>> instances = view.read();
+        Indexed<List<Instance>> instances = read(view);
+        if (instances.value().isEmpty() && registry.isIncomplete(name)) {
+            throw new ApiException(500, "The agent's cache has no room for this service. Its log has the cause.");
+        }
         requireKnown(instances.value().isEmpty(), isLoaded, view.lacksConsul());
         return instances;
     }
@@ -79,11 +85,21 @@ final class Catalog {
         Set<String> names = services().value().keySet();
         synchronized (allLock) {
             List<Instance> instances = new ArrayList<>();
+            long bytes = 0;
             for (String name : names) {
-                instances.addAll(view(name).read().value());
+                ServiceView view = view(name);
+                instances.addAll(read(view).value());
+                bytes += view.heapBytes();
+                if (bytes > VIEW_BYTES_MAX) {
+                    throw new ApiException(
+                            500,
+                            "The instances of all services exceed " + (VIEW_BYTES_MAX >> 20)
+                                    + " MiB. Request one service at a time.");
+                }
             }
-            all = Indexed.after(all, instances);
-            return all;
+            Indexed<List<Instance>> answer = Indexed.after(all, instances);
+            all = answer;
+            return answer;
         }
     }
 
@@ -121,7 +137,7 @@ final class Catalog {
         List<String> keys = new ArrayList<>();
         for (String name : services().value().keySet()) {
             ServiceView view = view(name);
-            if (!name.equals("consul") && !view.read().value().isEmpty()) {
+            if (!name.equals("consul") && !read(view).value().isEmpty()) {
                 keys.addAll(view.onlyInConsul());
             }
         }
@@ -136,8 +152,7 @@ final class Catalog {
         long change = registry.lastChange(role);
         RoleTags cached = tagsByRole.get(role);
         if (cached == null || cached.change() != change) {
-            List<Peer> peers =
-                    registry.peers(role).stream().filter(Listing::isListed).toList();
+            List<Peer> peers = registry.peers(role).filter(Listing::isListed).toList();
             List<String> tags = peers.stream()
                     .flatMap(peer -> Listing.tags(peer).stream())
                     .distinct()
@@ -146,6 +161,39 @@ final class Catalog {
             tagsByRole.put(role, cached);
         }
         return cached.tags();
+    }
+
+    /** Reads the view. If it has grown beyond the room that is left, the largest views are dropped. */
+    private Indexed<List<Instance>> read(ServiceView view) throws InterruptedException {
+        long bytesBefore = view.heapBytes();
+        Indexed<List<Instance>> instances = view.read();
+        if (view.heapBytes() > bytesBefore) {
+            synchronized (views) {
+                while (views.values().stream().mapToLong(ServiceView::heapBytes).sum() > VIEW_BYTES_MAX) {
+                    views.values()
+                            .remove(Collections.max(views.values(), Comparator.comparingLong(ServiceView::heapBytes)));
+                }
+            }
+        }
+        return instances;
+    }
+
+    /** Frees the answers for services that have no peers any more, even if no client requests them again. */
+    void sweep() {
+        Set<String> roles = registry.roles();
+        synchronized (views) {
+            if (views.values().removeIf(view -> view.isObsolete(roles))) {
+                all = null;
+            }
+        }
+        synchronized (this) {
+            if (tagsByRole
+                    .entrySet()
+                    .removeIf(role -> !roles.contains(role.getKey())
+                            && role.getValue().tags().isPresent())) {
+                services = null;
+            }
+        }
     }
 
     private ServiceView view(String name) {

@@ -31,6 +31,7 @@ public final class ConsulApi implements AutoCloseable {
     private final Registrations registrations;
     private final RegistryCache registry;
     private final @Nullable OldConsul oldConsul;
+    private final Catalog catalog;
     private final BlockingQueries queries;
     private final List<Route> routes = new ArrayList<>();
     private @Nullable HttpListener listener;
@@ -44,7 +45,7 @@ public final class ConsulApi implements AutoCloseable {
         registrations = new Registrations(client, settings.node(), files, log);
         registry = new RegistryCache(client, changes, log);
         oldConsul = oldAddress == null ? null : new OldConsul(oldAddress, settings.oldConsulToken(), changes, log);
-        Catalog catalog = new Catalog(registry, oldConsul);
+        catalog = new Catalog(registry, oldConsul);
         queries = new BlockingQueries(catalog, changes);
         routes.addAll(new CatalogRoutes(catalog, queries, settings).routes());
         routes.addAll(new AgentRoutes(client, settings, registrations, registry, oldConsul).routes());
@@ -82,7 +83,7 @@ public final class ConsulApi implements AutoCloseable {
         listener = bound;
         HeapTrimmer.start();
         registrations.start();
-        registry.start();
+        registry.start(catalog::sweep);
         if (oldConsul != null) {
             oldConsul.start(settings, registrations);
         }

@@ -1,6 +1,9 @@
 package io.omnirelay.cli.ops.consul;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +13,10 @@ record Instance(Node node, Service service, List<Check> checks) {
     static final String PASSING = "passing";
     static final String WARNING = "warning";
     static final String CRITICAL = "critical";
+
+    private static final int OBJECT_BYTES = 64;
+    /** A character takes up to two bytes in the instance, and again in each copy that an answer needs. */
+    private static final int CHAR_BYTES = 8;
 
     /** A host. Consul calls it a node, which has nothing to do with the nodes of the registry. */
     record Node(String name, String address, Map<String, String> meta) {}
@@ -46,6 +53,43 @@ record Instance(Node node, Service service, List<Check> checks) {
     /** Returns a name that identifies the instance in the whole catalog. */
     String key() {
         return node.name() + "/" + service.id();
+    }
+
+    /** Estimates the heap that is needed to serve the instance. */
+    long heapBytes() {
+        long bytes = heapBytes(List.of(node.name(), node.address(), service.id(), service.name(), service.address()))
+                + heapBytes(service.tags())
+                + heapBytes(service.taggedAddresses());
+        for (Map<String, String> meta : List.of(node.meta(), service.meta())) {
+            bytes += heapBytes(meta.keySet()) + heapBytes(meta.values());
+        }
+        for (Check check : checks) {
+            bytes += heapBytes(
+                    List.of(check.id(), check.name(), check.type(), check.notes(), check.status(), check.output()));
+        }
+        return bytes;
+    }
+
+    private static long heapBytes(Collection<String> texts) {
+        return texts.stream()
+                .mapToLong(text -> OBJECT_BYTES + (long) CHAR_BYTES * text.length())
+                .sum();
+    }
+
+    private static long heapBytes(JsonElement json) {
+        return OBJECT_BYTES
+                + switch (json) {
+                    case JsonObject object ->
+                        heapBytes(object.keySet())
+                                + object.asMap().values().stream()
+                                        .mapToLong(value -> heapBytes(value))
+                                        .sum();
+                    case JsonArray array ->
+                        array.asList().stream()
+                                .mapToLong(value -> heapBytes(value))
+                                .sum();
+                    default -> heapBytes(List.of(json.toString()));
+                };
     }
 
     boolean isPassing() {

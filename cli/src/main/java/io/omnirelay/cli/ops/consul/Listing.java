@@ -6,6 +6,7 @@ import io.meshkit.v1.DownReason;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.ServiceEndpoint;
 import io.meshkit.v1.ServiceSubset;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Turns the peers of one service into Consul instances. A peer that DNS would not return gets a critical check that
@@ -45,6 +47,9 @@ final class Listing {
     /** The reasons for which the registry leaves out an instance that Consul lists, such as one without a port. */
     private static final Pattern ADDRESS_REASON = Pattern.compile("address .*|.* endpoint( in .*)?");
 
+    /** The heap of a parsed endpoint, without its texts. */
+    private static final int ENDPOINT_BYTES = 320;
+
     private final String name;
     private final ResolveServiceResponse resolution;
     private final Map<String, ServiceEndpoint> endpoints = new HashMap<>();
@@ -53,13 +58,21 @@ final class Listing {
     /** The resolution may be older than the peers, or empty, while the registry is unreachable. */
     Listing(String name, ResolveServiceResponse resolution) {
         this.name = name;
-        this.resolution = resolution;
+        ResolveServiceResponse.Builder usedFields = resolution.toBuilder().clearFindings();
+        if (resolution.getService().hasMeta()) {
+            usedFields.getServiceBuilder().clearTls().setMeta(RecordMeta.getDefaultInstance());
+        }
+        this.resolution = usedFields.build();
         for (ServiceEndpoint endpoint : resolution.getEndpointsList()) {
             endpoints.put(endpoint.getPeerId(), endpoint);
             if (endpoint.getLeftOut().isEmpty() && endpoint.getPriority() == 0) {
                 servingBySubset.merge(endpoint.getSubset(), 1, Integer::sum);
             }
         }
+    }
+
+    long heapBytes() {
+        return 2L * resolution.getSerializedSize() + (long) ENDPOINT_BYTES * endpoints.size();
     }
 
     /** Returns the roles from which the service takes its peers. */
@@ -80,13 +93,12 @@ final class Listing {
      * @param peers those of the service's {@link #roles}
      * @param isComplete false if the credential may not read all of them, so that some are known only by their address
      */
-    List<Instance> instances(List<Peer> peers, boolean isComplete) {
+    List<Instance> instances(Stream<Peer> peers, boolean isComplete) {
         Map<String, Peer> members = new HashMap<>();
         if (!isComplete) {
             endpoints.forEach((id, endpoint) -> members.put(id, sketch(endpoint)));
         }
-        peers.stream()
-                .filter(peer -> !resolution.getService().hasMeta() || endpoints.containsKey(peer.getId()))
+        peers.filter(peer -> !resolution.getService().hasMeta() || endpoints.containsKey(peer.getId()))
                 .forEach(peer -> members.put(peer.getId(), peer));
         return members.values().stream()
                 .filter(Listing::isListed)
@@ -118,7 +130,7 @@ final class Listing {
     private Instance instance(Peer peer) {
         ServiceEndpoint endpoint = endpoints.getOrDefault(peer.getId(), ServiceEndpoint.getDefaultInstance());
         Optional<Instance> stored = PeerRecords.read(peer);
-        Instance instance = stored.orElseGet(() -> describe(peer, endpoint));
+        Instance instance = stored.orElseGet(() -> describe(name, peer, endpoint));
         Service service = instance.service();
         List<Check> checks = new ArrayList<>(List.of(NODE_CHECK));
         checks.addAll(instance.checks());
@@ -163,7 +175,7 @@ final class Listing {
     }
 
     /** Describes a peer that was not registered through the Consul API, as the only instance on a node of its own. */
-    private Instance describe(Peer peer, ServiceEndpoint endpoint) {
+    static Instance describe(String name, Peer peer, ServiceEndpoint endpoint) {
         Matcher address = HOST_AND_PORT.matcher(
                 endpoint.getAddress().isEmpty() && peer.getEndpointsCount() > 0
                         ? peer.getEndpoints(0).getAddress()

@@ -119,6 +119,31 @@ final class PeerRecords {
         }
     }
 
+    /** Returns the fields that {@link Listing} uses. {@code hasInstance} says whether {@link #read} finds one. */
+    static Peer servedFields(Peer peer, boolean hasInstance) {
+        Peer.Builder served = Peer.newBuilder()
+                .setId(peer.getId())
+                .setRole(peer.getRole())
+                .setStatus(peer.getStatus())
+                .setAdminState(peer.getAdminState())
+                .setQuarantined(peer.getQuarantined())
+                .setDown(peer.getDown());
+        RecordMeta.Builder meta =
+                served.getMetaBuilder().setModRevision(peer.getMeta().getModRevision());
+        if (hasInstance) {
+            peer.getMeta().getAnnotationsMap().forEach((key, value) -> {
+                if (key.startsWith(KEY)) {
+                    meta.putAnnotations(key, value);
+                }
+            });
+        } else {
+            meta.putAllLabels(peer.getMeta().getLabelsMap());
+            served.addAllCapabilities(peer.getCapabilitiesList());
+            peer.getEndpointsList().stream().limit(1).forEach(served::addEndpoints);
+        }
+        return served.build();
+    }
+
     private static boolean fits(String text) {
         return text.matches("\\P{C}+") && text.getBytes(StandardCharsets.UTF_8).length <= TEXT_BYTES_MAX;
     }

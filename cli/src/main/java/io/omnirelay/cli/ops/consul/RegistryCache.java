@@ -3,8 +3,6 @@ package io.omnirelay.cli.ops.consul;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
-import io.meshkit.client.Informer;
-import io.meshkit.client.InformerHandler;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.DiscoveryServiceGrpc;
@@ -14,7 +12,6 @@ import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
-import io.meshkit.v1.WatchPeersRequest;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
 import java.time.Duration;
@@ -27,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,9 +39,8 @@ final class RegistryCache implements AutoCloseable {
     /** Stands for every role. */
     static final String ALL = "";
 
-    private static final String BY_ROLE = "role";
     private static final List<String> RPCS = List.of("ListPeers", "ResolveService", "WatchPeers");
-    private static final int PEERS_MAX = 20_000;
+    private static final int ROLE_SLOTS = 16_381;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration FIRST_CONTACT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
@@ -55,8 +52,12 @@ final class RegistryCache implements AutoCloseable {
     private final CallSettings settings;
     private final Changes changes;
     private final Consumer<String> log;
-    private final Map<String, Informer<Peer>> informers = new ConcurrentHashMap<>();
-    private final Map<String, Long> lastChangeByRole = new ConcurrentHashMap<>();
+    private final PeerCache cache;
+    /** The watches that have been complete once, by their filter. */
+    private final Map<String, PeerFeed> feeds = new ConcurrentHashMap<>();
+    /** Indexed by the hash of the role, so that roles that are gone leave nothing behind. */
+    private final AtomicLongArray lastChangeByRole = new AtomicLongArray(ROLE_SLOTS);
+
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private final Thread thread = Thread.ofVirtual().name("consul-registry").unstarted(this::run);
 
@@ -66,6 +67,7 @@ final class RegistryCache implements AutoCloseable {
     /** The last change that affects every service, such as one of the rights. */
     private volatile long lastGeneralChange;
 
+    private volatile Runnable afterContact = () -> {};
     private volatile boolean loaded;
     private volatile boolean reachable;
     private volatile long lastContactNanos = System.nanoTime();
@@ -75,9 +77,12 @@ final class RegistryCache implements AutoCloseable {
         this.settings = client.settings().withDeadline(CALL_TIMEOUT);
         this.changes = changes;
         this.log = log;
+        this.cache = new PeerCache(Runtime.getRuntime().maxMemory() / 3, log);
     }
 
-    void start() {
+    /** Starts the thread, which also runs the task every few seconds while the registry is reachable. */
+    void start(Runnable upkeep) {
+        afterContact = upkeep;
         thread.start();
     }
 
@@ -96,27 +101,28 @@ final class RegistryCache implements AutoCloseable {
     }
 
     boolean mayDiscover(String role) {
-        return informer(role) != null;
+        return feeds.containsKey(filter(role));
+    }
+
+    /** Returns true if the cache has no room for some peers of the role. */
+    boolean isIncomplete(String role) {
+        return cache.isIncomplete(role);
     }
 
     Set<String> roles() {
-        return informers.values().stream()
-                .flatMap(informer -> informer.indexKeys(BY_ROLE).stream())
+        return feeds.keySet().stream()
+                .flatMap(filter -> cache.roles(filter).stream())
                 .filter(role -> !role.isEmpty())
                 .collect(Collectors.toSet());
     }
 
-    List<Peer> peers(String role) {
-        Informer<Peer> informer = informer(role);
-        if (informer == null) {
-            return List.of();
-        }
-        return role.equals(ALL) ? informer.list() : informer.byIndex(BY_ROLE, role);
+    Stream<Peer> peers(String role) {
+        return mayDiscover(role) ? cache.peers(filter(role), role) : Stream.empty();
     }
 
     /** Returns a number that increases whenever the peers of the role may have changed. */
     long lastChange(String role) {
-        return Math.max(lastGeneralChange, lastChangeByRole.getOrDefault(role, 0L));
+        return Math.max(lastGeneralChange, lastChangeByRole.get(slot(role)));
     }
 
     /** Asks the registry which of the service's peers take calls. Returns null if it cannot say at present. */
@@ -124,6 +130,10 @@ final class RegistryCache implements AutoCloseable {
     ResolveServiceResponse resolve(String name) throws InterruptedException {
         if (!mayDiscover(name)) {
             return ResolveServiceResponse.getDefaultInstance();
+        }
+        // The response would list all the peers for which there is no room.
+        if (isIncomplete(name)) {
+            return null;
         }
         resolutions.acquire();
         try {
@@ -134,7 +144,11 @@ final class RegistryCache implements AutoCloseable {
             if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID_REQUEST) {
                 return ResolveServiceResponse.getDefaultInstance();
             }
-            if (e.code() != ErrorCode.FORBIDDEN) {
+            if (e.code() == ErrorCode.LIMIT_EXCEEDED || e.code() == ErrorCode.OVERLOADED) {
+                // The registry has answered, so the other services are not stale.
+                log.accept("failed to resolve " + name + ", so its routing may be stale: "
+                        + e.detail().getMessage());
+            } else if (e.code() != ErrorCode.FORBIDDEN) {
                 lostContact(e);
             }
             return null;
@@ -145,23 +159,25 @@ final class RegistryCache implements AutoCloseable {
 
     /** Waits until the copy has this version of the peer, so that an application can read what it has just written. */
     void awaitVisible(Peer peer, Duration timeout) throws InterruptedException {
-        Informer<Peer> informer = informer(peer.getRole());
+
         long endNanos = System.nanoTime() + timeout.toNanos();
-        while (informer != null && !peer.getId().isEmpty() && endNanos - System.nanoTime() > 0) {
+        while (mayDiscover(peer.getRole()) && !peer.getId().isEmpty() && endNanos - System.nanoTime() > 0) {
             long seen = lastChange(peer.getRole());
-            long revision = peer.getMeta().getModRevision();
-            if (informer.get(peer.getId())
-                    .filter(cached -> cached.getMeta().getModRevision() >= revision)
-                    .isPresent()) {
-                changed(peer);
+            if (cache.has(filter(peer.getRole()), peer)) {
+                changed(Set.of(peer.getRole()));
                 return;
             }
             changes.await(() -> lastChange(peer.getRole()) != seen, endNanos - System.nanoTime());
         }
     }
 
-    private @Nullable Informer<Peer> informer(String role) {
-        return informers.getOrDefault(ALL, informers.get(role));
+    /** Returns the filter of the watch that would deliver the role's peers. */
+    private String filter(String role) {
+        return feeds.containsKey(ALL) ? ALL : role;
+    }
+
+    private static int slot(String role) {
+        return Math.floorMod(role.hashCode(), ROLE_SLOTS);
     }
 
     private void run() {
@@ -170,6 +186,7 @@ final class RegistryCache implements AutoCloseable {
                 Duration pause = CONTACT_INTERVAL;
                 try {
                     contact();
+                    afterContact.run();
                 } catch (RegistryException e) {
                     lostContact(e);
                     pause = e.code().retryable() ? RETRY_INTERVAL : REFUSED_INTERVAL;
@@ -180,7 +197,7 @@ final class RegistryCache implements AutoCloseable {
         } catch (InterruptedException e) {
             // close() was called.
         } finally {
-            informers.values().forEach(Informer::close);
+            feeds.values().forEach(PeerFeed::close);
         }
     }
 
@@ -196,17 +213,17 @@ final class RegistryCache implements AutoCloseable {
             request.getPageBuilder().setSize(1);
             var unused = client.call(PeerServiceGrpc.getListPeersMethod(), request.build(), patient);
         }
-        boolean hasNewRights = !loaded || !roles.equals(informers.keySet());
+        boolean hasNewRights = !loaded || !roles.equals(feeds.keySet());
         for (String role : roles) {
-            Informer<Peer> old = informers.get(role);
-            if (old == null || old.failure().isPresent()) {
-                informers.put(role, watch(role));
+            PeerFeed old = feeds.get(role);
+            if (old == null || old.hasEnded() || cache.hasRoomAgain(role)) {
+                watch(role, old);
                 changedEverything();
             }
         }
-        for (String role : Set.copyOf(informers.keySet())) {
+        for (String role : Set.copyOf(feeds.keySet())) {
             if (!roles.contains(role)) {
-                Objects.requireNonNull(informers.remove(role)).close();
+                Objects.requireNonNull(feeds.remove(role)).discard();
             }
         }
         if (hasNewRights) {
@@ -225,25 +242,23 @@ final class RegistryCache implements AutoCloseable {
         }
     }
 
-    private Informer<Peer> watch(String role) throws InterruptedException {
-        Informer<Peer> informer = Informer.peers(
-                        client, WatchPeersRequest.newBuilder().setRole(role).build())
-                .index(BY_ROLE, peer -> List.of(peer.getRole()))
-                .recordsMax(PEERS_MAX)
-                .handler(new Handler())
-                .start();
-        boolean synced = false;
+    private void watch(String role, @Nullable PeerFeed old) throws InterruptedException {
+        if (old != null) {
+            old.close();
+        }
+        PeerFeed feed = new PeerFeed(role, cache, this::changed);
         try {
-            synced = informer.awaitSynced(SYNC_TIMEOUT);
-        } finally {
-            if (!synced) {
-                informer.close();
+            feed.start(client, SYNC_TIMEOUT);
+        } catch (InterruptedException | RuntimeException e) {
+            // The peers of an earlier watch are still served, as a stale answer.
+            if (old == null) {
+                feed.discard();
+            } else {
+                feed.close();
             }
+            throw e;
         }
-        if (!synced) {
-            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "the watch of the peers did not start", "");
-        }
-        return informer;
+        feeds.put(role, feed);
     }
 
     /** Returns the roles for which the caller has all the rights of discovery, or only {@link #ALL}. */
@@ -272,10 +287,10 @@ final class RegistryCache implements AutoCloseable {
         }
     }
 
-    private void changed(Peer peer) {
+    private void changed(Set<String> roles) {
         changes.signal(change -> {
-            lastChangeByRole.put(peer.getRole(), change);
-            lastChangeByRole.put(ALL, change);
+            roles.forEach(role -> lastChangeByRole.set(slot(role), change));
+            lastChangeByRole.set(slot(ALL), change);
         });
     }
 
@@ -286,25 +301,5 @@ final class RegistryCache implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
-    }
-
-    private final class Handler implements InformerHandler<Peer> {
-        @Override
-        public void added(String name, Peer peer) {
-            changed(peer);
-        }
-
-        @Override
-        public void updated(String name, Peer before, Peer after) {
-            if (!before.getRole().equals(after.getRole())) {
-                changed(before);
-            }
-            changed(after);
-        }
-
-        @Override
-        public void deleted(String name, Peer before) {
-            changed(before);
-        }
     }
 }

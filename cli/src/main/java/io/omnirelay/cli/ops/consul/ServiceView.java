@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,8 @@ final class ServiceView {
     private long consulChange = -1;
     private long refreshedNanos = System.nanoTime();
     private @Nullable Indexed<List<Instance>> current;
+    private volatile long heapBytes;
+    private volatile boolean isOnlyInRegistry;
 
     ServiceView(String name, RegistryCache registry, @Nullable OldConsul oldConsul) {
         this.name = name;
@@ -51,8 +54,25 @@ final class ServiceView {
         }
         if (hasChanged || current == null) {
             current = Indexed.after(current, merge());
+            heapBytes = listing.heapBytes()
+                    + current.value().stream().mapToLong(Instance::heapBytes).sum();
+            isOnlyInRegistry = !fromRegistry.isEmpty() && (fromConsul == null || fromConsul.isEmpty());
         }
         return current;
+    }
+
+    /** Estimates the heap of the last answer. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Returns true if all peers of the last answer are gone. Does not wait for a read in progress. */
+    boolean isObsolete(Set<String> rolesWithPeers) {
+        return isOnlyInRegistry
+                && listing.roles().stream()
+                        .allMatch(role -> !role.equals(RegistryCache.ALL)
+                                && registry.mayDiscover(role)
+                                && !rolesWithPeers.contains(role));
     }
 
     /** Returns true if the old Consul agent has never answered for this service. */
@@ -83,7 +103,7 @@ final class ServiceView {
         refreshedNanos = System.nanoTime();
         // Take the peers first, so that the resolution is at least as new as they are.
         List<String> roles = listing.roles();
-        List<Peer> peers = peers();
+        Stream<Peer> peers = peers();
         ResolveServiceResponse resolution = registry.resolve(name);
         if (resolution != null) {
             listing = new Listing(name, resolution);
@@ -93,10 +113,9 @@ final class ServiceView {
                 listing.roles().stream().allMatch(registry::mayDiscover));
     }
 
-    private List<Peer> peers() {
-        return listing.roles().stream()
-                .flatMap(role -> registry.peers(role).stream())
-                .toList();
+    /** Takes the peers now, although the stream parses them later. */
+    private Stream<Peer> peers() {
+        return listing.roles().stream().map(registry::peers).reduce(Stream.empty(), Stream::concat);
     }
 
     private List<Instance> merge() {
