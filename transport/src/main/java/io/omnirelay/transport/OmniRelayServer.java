@@ -208,6 +208,7 @@ public final class OmniRelayServer implements AutoCloseable {
         private TransportEvents events = TransportEvents.NONE;
         private final List<ServerInterceptor> reflectionInterceptors = new ArrayList<>();
         private Http3Options http3 = Http3Options.defaults();
+        private final List<ServerInterceptor> healthInterceptors = new ArrayList<>();
         private boolean sessions = true;
         private final List<ServerInterceptor> sessionInterceptors = new ArrayList<>();
 
@@ -293,6 +294,12 @@ public final class OmniRelayServer implements AutoCloseable {
             return this;
         }
 
+        /** Adds an interceptor to the gRPC health service. */
+        public Builder healthGuard(ServerInterceptor value) {
+            this.healthInterceptors.add(value);
+            return this;
+        }
+
         /** Sets whether clients may multiplex unary calls on one stream (a session). Default true. */
         public Builder sessions(boolean value) {
             this.sessions = value;
@@ -335,8 +342,8 @@ public final class OmniRelayServer implements AutoCloseable {
             List<ServerServiceDefinition> httpsGrpcServices = new ArrayList<>(grpcServices);
             // Suggests a health check interval to clients, which grows with the number of open connections.
             ProbeInterval probeInterval = new ProbeInterval();
-            ServerServiceDefinition healthChecks =
-                    ServerInterceptors.intercept(health.getHealthService(), probeInterval);
+            ServerServiceDefinition healthChecks = ServerInterceptors.intercept(
+                    ServerInterceptors.intercept(health.getHealthService(), probeInterval), healthInterceptors);
             httpsGrpcServices.add(healthChecks);
             httpsGrpcServices.addAll(ReflectionServices.services(reflectionInterceptors, httpsGrpcServices));
             InFlight inFlight = new InFlight(limits.requestsInFlightMax());

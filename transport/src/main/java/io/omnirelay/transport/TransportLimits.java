@@ -19,6 +19,7 @@ public final class TransportLimits {
     private final int streamsPerConnectionMax;
     private final int connectionsMax;
     private final int socketsMax;
+    private final int spareConnections;
     private final int handshakesPerAddress;
     private final int requestsInFlightMax;
     private final int sessionCallsMax;
@@ -44,6 +45,7 @@ public final class TransportLimits {
         this.streamsPerConnectionMax = builder.streamsPerConnectionMax;
         this.connectionsMax = builder.connectionsMax;
         this.socketsMax = builder.socketsMax;
+        this.spareConnections = builder.spareConnections;
         this.handshakesPerAddress = builder.handshakesPerAddress;
         this.requestsInFlightMax = builder.requestsInFlightMax;
         this.sessionCallsMax = builder.sessionCallsMax;
@@ -113,6 +115,14 @@ public final class TransportLimits {
     /** The maximum number of TCP connections (file descriptors) of all listeners. Further ones are closed. */
     public int socketsMax() {
         return socketsMax;
+    }
+
+    /**
+     * The places beyond {@link #connectionsMax()} and {@link #socketsMax()} in which new connections can authenticate.
+     * When these are taken too, a new connection replaces one that has not authenticated. With 0, it is closed instead.
+     */
+    public int spareConnections() {
+        return spareConnections;
     }
 
     /**
@@ -212,6 +222,7 @@ public final class TransportLimits {
         private int streamsPerConnectionMax = 256;
         private int connectionsMax = 10_000;
         private int socketsMax = Integer.MAX_VALUE;
+        private int spareConnections;
         private int handshakesPerAddress = Integer.MAX_VALUE;
         private int requestsInFlightMax =
                 (int) Math.min(8_192, Runtime.getRuntime().maxMemory() / (64 << 10));
@@ -284,6 +295,13 @@ public final class TransportLimits {
         public Builder socketsMax(int value) {
             checkRange("socketsMax", value, 1, Integer.MAX_VALUE);
             this.socketsMax = value;
+            return this;
+        }
+
+        /** Default 0; up to 1,048,576. See {@link TransportLimits#spareConnections()}. */
+        public Builder spareConnections(int value) {
+            checkRange("spareConnections", value, 0, 1 << 20);
+            this.spareConnections = value;
             return this;
         }
 

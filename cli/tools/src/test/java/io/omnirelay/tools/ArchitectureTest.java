@@ -314,6 +314,12 @@ class ArchitectureTest {
         rule.check(CLASSES);
     }
 
+    @ParameterizedTest
+    @MethodSource("io.omnirelay.tools.AdmissionRules#all")
+    void admission_cannotBeBypassed(ArchRule rule) {
+        rule.check(CLASSES);
+    }
+
     @Test
     void ratis_isKnownToRaftOnly() {
         noClasses()

@@ -2,6 +2,7 @@ package io.meshkit.raft.ratis;
 
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.health.LogReadFailures;
+import io.meshkit.raft.link.HandshakeLimit;
 import io.meshkit.raft.link.Links;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -30,6 +31,7 @@ final class RaftTransport extends GrpcFactory {
     private final CommitBroadcaster broadcaster;
     private final LogReadFailures readFailures;
     private final Function<RaftServer, FollowerAppends> followerAppendsFactory;
+    private final boolean hasTls;
     private @Nullable Links links;
 
     RaftTransport(
@@ -47,6 +49,7 @@ final class RaftTransport extends GrpcFactory {
         this.readFailures = readFailures;
         this.followerAppendsFactory = server ->
                 new FollowerAppends(server, RatisSettings.groupId(config), termVoteGuard, acknowledgements, logThread);
+        this.hasTls = config.tls().isPresent();
         if (config.tls().isPresent()) {
             GrpcTlsConfig tls = RatisSettings.mutualTls(config.tls().get());
             SslContext server = withoutResumption(GrpcUtil.buildSslContextForServer(tls));
@@ -67,7 +70,8 @@ final class RaftTransport extends GrpcFactory {
     public GrpcServices newRaftServerRpc(RaftServer server) {
         FollowerAppends follower = followerAppendsFactory.apply(server);
         return services.setServer(server)
-                .setCustomizer((builder, types) -> port.installChecks(builder, follower, links))
+                .setCustomizer((builder, types) ->
+                        port.installChecks(hasTls ? HandshakeLimit.installOn(builder) : builder, follower, links))
                 .build();
     }
 

@@ -24,6 +24,10 @@ final class Account {
     private static final long LARGE_RESPONSE_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final String identity;
+
+    /** Callers without a credential use only the reserve, so that they take nothing from a fleet in the shared pool. */
+    final boolean isAnonymous;
+
     final TokenBucket overdueAllowance;
 
     /** The amounts held by this account, indexed by {@link Pool#slot}, which numbers each pair of pool and resource. */
@@ -47,8 +51,9 @@ final class Account {
         }
     }
 
-    Account(String identity, AtomicLongArray totals, AdmissionLimits limits, long nowNanos) {
+    Account(String identity, boolean isAnonymous, AtomicLongArray totals, AdmissionLimits limits, long nowNanos) {
         this.identity = identity;
+        this.isAnonymous = isAnonymous;
         this.totals = totals;
         this.overdueAllowance = new TokenBucket(OVERDUE_PER_SECOND, OVERDUE_PER_SECOND, nowNanos);
         this.rate = Rate.of(limits, nowNanos);

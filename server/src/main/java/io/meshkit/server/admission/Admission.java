@@ -3,7 +3,13 @@ package io.meshkit.server.admission;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.RegistryException;
+import io.meshkit.options.Scope;
+import io.meshkit.server.access.Principal;
 import io.meshkit.v1.AdmissionCapacity;
+import io.omnirelay.transport.internal.connections.ConnectionSlot;
+import java.net.InetAddress;
+import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admission control, which protects a node from overload by its clients. It has an {@link Account} for each
@@ -27,12 +34,23 @@ public final class Admission {
 
     private static final long OVERDUE_RETRY_MS = 1_000;
 
+    /** The source of a DNS query can be forged, so the addresses share a fixed number of accounts. */
+    private static final int DNS_ACCOUNTS = 256;
+
     final Supplier<AdmissionLimits> limits;
     final LongSupplier nanoTime;
     final TurnQueue listQueue;
 
     /** Queues full scans separately, so that lists do not wait behind them for seconds. */
     final TurnQueue scanQueue;
+
+    /** Queues scrapes separately, so that a node can be observed while its reads are slow. */
+    final TurnQueue metricsQueue;
+
+    final StalledStreams stalledStreams;
+    private final Account anonymousAccount;
+    private final Account healthAccount;
+    private final Map<Integer, Account> dnsAccounts = new ConcurrentHashMap<>();
 
     private final Refusals refusals;
     private final Counter refusedWatches;
@@ -42,14 +60,20 @@ public final class Admission {
     public Admission(Supplier<AdmissionLimits> limits, LongSupplier nanoTime, MetricRegistry metrics) {
         this.limits = limits;
         this.nanoTime = nanoTime;
+        this.stalledStreams = new StalledStreams(nanoTime);
         this.refusals = new Refusals(metrics);
         this.refusedWatches = metrics.counter("meshkit_watch_refused_total");
         this.listQueue = TurnQueue.ofLists(() -> limits.get().listsMax(), nanoTime, metrics);
         this.scanQueue = TurnQueue.ofLists(() -> limits.get().listsMax(), nanoTime, metrics);
-        metrics.registerGauge("meshkit_admission_calls", () -> total(Resource.CALLS));
+        this.metricsQueue = TurnQueue.ofLists(() -> limits.get().listsMax(), nanoTime, metrics);
+        this.anonymousAccount = newAnonymousAccount("the group of callers without a credential");
+        this.healthAccount = newAnonymousAccount("the group of health checkers");
+        metrics.registerGauge("meshkit_admission_calls", () -> totalWithoutScrape(Resource.CALLS));
         metrics.registerGauge("meshkit_admission_identities", accounts::size);
-        metrics.registerGauge("meshkit_admission_lists_waiting", () -> listQueue.waiting() + scanQueue.waiting());
-        metrics.registerGauge("meshkit_admission_memory_bytes", () -> total(Resource.MEMORY));
+        metrics.registerGauge(
+                "meshkit_admission_lists_waiting",
+                () -> listQueue.waiting() + scanQueue.waiting() + metricsQueue.waiting());
+        metrics.registerGauge("meshkit_admission_memory_bytes", () -> totalWithoutScrape(Resource.MEMORY));
         metrics.registerGauge(
                 "meshkit_admission_memory_bytes_max", () -> limits.get().memoryBytesMax());
         metrics.registerGauge("meshkit_admission_unsent_bytes", () -> total(Resource.RESPONSES));
@@ -67,8 +91,34 @@ public final class Admission {
      * @throws RegistryException OVERLOADED with a retry delay; nothing was charged
      */
     public Permit admit(String identity, BooleanSupplier isAdministrator, String method, CallKind kind) {
+        return admit(account(identity, limits.get()), isAdministrator, method, kind);
+    }
+
+    /**
+     * Admits a call, and tells its connection who is using it.
+     *
+     * @param principal null if the call needs no credential
+     */
+    Permit admit(
+            @Nullable Principal principal,
+            @Nullable ConnectionSlot connection,
+            String method,
+            CallKind kind,
+            InstantSource clock) {
+        if (principal == null) {
+            if (connection != null) {
+                connection.onAnonymousCall();
+            }
+            return admit(kind == CallKind.HEALTH ? healthAccount : anonymousAccount, () -> false, method, kind);
+        }
+        if (connection != null) {
+            connection.onCall(principal.name());
+        }
+        return admit(principal.name(), () -> principal.holds(Scope.SCOPE_ADMIN, clock.millis()), method, kind);
+    }
+
+    private Permit admit(Account account, BooleanSupplier isAdministrator, String method, CallKind kind) {
         AdmissionLimits currentLimits = limits.get();
-        Account account = account(identity, currentLimits);
         // Priority calls, such as lease keep-alives, are exempt from the rate limit.
         if (!kind.hasPriority()) {
             checkRate(account, currentLimits);
@@ -80,7 +130,7 @@ public final class Admission {
                     kind.hasPriority() ? currentLimits.identityCallsWithReserveMax() : currentLimits.identityCallsMax();
             if (!kind.isStream() && account.held(Resource.CALLS) > callsMax) {
                 throw refusals.createWithJitter(
-                        "identity", identity + " has " + callsMax + " calls in flight", Resource.CALLS.retryMs);
+                        "identity", account.identity + " has " + callsMax + " calls in flight", Resource.CALLS.retryMs);
             }
             permit.charge(Resource.MEMORY, CALL_BYTES);
         } catch (RegistryException e) {
@@ -88,6 +138,28 @@ public final class Admission {
             throw e;
         }
         return permit;
+    }
+
+    /** Charges a DNS query to the rate of its address. It needs no permit, because it is answered without waiting. */
+    public boolean tryAdmitDnsQuery(InetAddress client) {
+        Account account = dnsAccounts.computeIfAbsent(
+                Math.floorMod(Arrays.hashCode(client.getAddress()), DNS_ACCOUNTS),
+                number -> newAnonymousAccount("a DNS client"));
+        if (account.takeFromRate(limits.get(), nanoTime.getAsLong()) > 0) {
+            refusals.count("rate");
+            return false;
+        }
+        return true;
+    }
+
+    private Account newAnonymousAccount(String name) {
+        return new Account(name, true, totals, limits.get(), nanoTime.getAsLong());
+    }
+
+    /** Leaves out the call that reads the gauge, so that an idle node reports 0. */
+    private long totalWithoutScrape(Resource resource) {
+        Permit scrape = Permit.KEY.get();
+        return total(resource) - (scrape == null ? 0 : scrape.held(resource));
     }
 
     private void checkRate(Account account, AdmissionLimits currentLimits) {
@@ -148,6 +220,6 @@ public final class Admission {
         if (accounts.size() >= IDENTITIES_MAX) {
             accounts.values().removeIf(account -> account.isIdle(nanos));
         }
-        return accounts.computeIfAbsent(identity, name -> new Account(name, totals, currentLimits, nanos));
+        return accounts.computeIfAbsent(identity, name -> new Account(name, false, totals, currentLimits, nanos));
     }
 }

@@ -10,11 +10,12 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
 import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.internal.connections.ConnectionSlot;
 import java.time.InstantSource;
 import java.util.Map;
 
 /**
- * A gRPC interceptor that applies {@link Admission} control to every authenticated call. It obtains a {@link Permit} or
+ * A gRPC interceptor that applies {@link Admission} control to every call. It obtains a {@link Permit} or
  * rejects the call with OVERLOADED. It then wraps the call, so that the memory of its messages is charged to the permit
  * and released when the call ends. Thread-safe.
  */
@@ -29,25 +30,44 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         this.admission = admission;
         this.scopes = Map.copyOf(scopes);
         this.clock = clock;
-        this.stalledStreams = new StalledStreams(admission.nanoTime);
+        this.stalledStreams = admission.stalledStreams;
+    }
+
+    /**
+     * Returns the interceptor for opening a session, which counts as a keep-alive because it carries them. The calls in
+     * a session are admitted one by one, and the transport bounds the memory of its stream.
+     */
+    public ServerInterceptor forSessions() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                try {
+                    admit(call, CallKind.KEEP_ALIVE).close();
+                } catch (RegistryException e) {
+                    return Errors.refuse(call, e);
+                }
+                return next.startCall(call, headers);
+            }
+        };
+    }
+
+    private Permit admit(ServerCall<?, ?> call, CallKind kind) {
+        return admission.admit(
+                Principal.KEY.get(),
+                call.getAttributes().get(ConnectionSlot.KEY),
+                call.getMethodDescriptor().getFullMethodName(),
+                kind,
+                clock);
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Principal principal = Principal.KEY.get();
-        if (principal == null) {
-            // Health checks have no principal, and are served from memory.
-            return next.startCall(call, headers);
-        }
         CallKind kind = CallKind.of(call.getMethodDescriptor(), scopes);
         Permit permit;
         try {
-            permit = admission.admit(
-                    principal.name(),
-                    () -> principal.holds(Scope.SCOPE_ADMIN, clock.millis()),
-                    call.getMethodDescriptor().getFullMethodName(),
-                    kind);
+            permit = admit(call, kind);
         } catch (RegistryException e) {
             return Errors.refuse(call, e);
         }

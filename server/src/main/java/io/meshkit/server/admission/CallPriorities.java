@@ -3,7 +3,6 @@ package io.meshkit.server.admission;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.grpc.MethodDescriptor;
-import io.grpc.health.v1.HealthGrpc;
 import io.meshkit.options.Scope;
 import io.meshkit.server.admission.WaitingTasks.Priority;
 import io.omnirelay.transport.CallScheduler;
@@ -73,17 +72,22 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
         return laterSteps;
     }
 
+    Executor forRoute(CallKind kind) {
+        return executorFor(priority(kind));
+    }
+
     private Executor executorFor(Priority priority) {
         return task -> pacer.execute(priority, task);
     }
 
     static Priority priority(MethodDescriptor<?, ?> method, Map<String, Scope> scopes) {
-        if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
-            return Priority.HIGH;
-        }
-        return switch (CallKind.of(method, scopes)) {
-            case KEEP_ALIVE, ADMINISTRATION -> Priority.HIGH;
-            case SMALL -> Priority.NORMAL;
+        return priority(CallKind.of(method, scopes));
+    }
+
+    private static Priority priority(CallKind kind) {
+        return switch (kind) {
+            case HEALTH, KEEP_ALIVE, ADMINISTRATION -> Priority.HIGH;
+            case SMALL, METRICS -> Priority.NORMAL;
             case LIST, SCAN, WATCH, XDS_STREAM, PROBE_STREAM -> Priority.LOW;
         };
     }

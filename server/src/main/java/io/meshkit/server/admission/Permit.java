@@ -101,8 +101,9 @@ public final class Permit implements AutoCloseable {
         return switch (kind) {
             case LIST -> admission.listQueue;
             case SCAN -> admission.scanQueue;
+            case METRICS -> admission.metricsQueue;
             case SMALL -> account.hadLargeResponse(method, admission.nanoTime.getAsLong()) ? admission.listQueue : null;
-            case KEEP_ALIVE, ADMINISTRATION, WATCH, XDS_STREAM, PROBE_STREAM -> null;
+            case HEALTH, KEEP_ALIVE, ADMINISTRATION, WATCH, XDS_STREAM, PROBE_STREAM -> null;
         };
     }
 
@@ -110,6 +111,15 @@ public final class Permit implements AutoCloseable {
         if (turn != null) {
             turn.close();
             turn = null;
+        }
+    }
+
+    /** Charges bytes of a plain route's response, or throws OVERLOADED. */
+    void chargeResponse(long bytes) {
+        if (!tryCharge(Resource.RESPONSES, bytes)) {
+            // Makes room for the retry.
+            admission.stalledStreams.closeStalled();
+            throw refusal(Resource.RESPONSES);
         }
     }
 
@@ -147,7 +157,8 @@ public final class Permit implements AutoCloseable {
                 return true;
             }
         }
-        return false;
+        // The transport's pool of streams bounds the health checks that find no room here.
+        return kind == CallKind.HEALTH;
     }
 
     /** Charges memory that is already allocated, even if that exceeds the limit. */
@@ -158,6 +169,17 @@ public final class Permit implements AutoCloseable {
             account.add(slot, amount);
             chargedAmounts[slot] += amount;
         }
+    }
+
+    synchronized long held(Resource resource) {
+        return POOLS.stream()
+                .mapToLong(pool -> chargedAmounts[pool.slot(resource)])
+                .sum();
+    }
+
+    /** Returns the size of the shared pool of unsent responses. */
+    long unsentBytesMax() {
+        return admission.limits.get().unsentBytesMax();
     }
 
     boolean hasRoom(Resource resource) {
@@ -175,6 +197,9 @@ public final class Permit implements AutoCloseable {
     }
 
     private boolean mayUse(Pool pool) {
+        if (account.isAnonymous) {
+            return pool == Pool.RESERVE;
+        }
         return pool != Pool.PRIORITY || kind.hasPriority() || isAdministrator.getAsBoolean();
     }
 

@@ -18,14 +18,18 @@ final class Refusals {
         this.metrics = metrics;
     }
 
+    void count(String limit) {
+        metrics.counter("meshkit_admission_refused_total{limit=\"" + limit + "\"}")
+                .inc();
+    }
+
     /** Creates an error with a fixed delay. {@code limit} names the exceeded limit in the metric. */
     RegistryException create(String limit, String message, long retryMs) {
         return create(limit, message, HINT, retryMs);
     }
 
     private RegistryException create(String limit, String message, String hint, long retryMs) {
-        metrics.counter("meshkit_admission_refused_total{limit=\"" + limit + "\"}")
-                .inc();
+        count(limit);
         return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, hint)
                 .setRetryDelay(RegistryException.millis(retryMs))
                 .build());

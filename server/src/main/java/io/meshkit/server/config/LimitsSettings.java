@@ -58,13 +58,7 @@ final class LimitsSettings {
                             "How long a shutdown waits for calls in flight.")
                     .zeroMeans("cancel them immediately")
                     .reloadable(),
-            number(
-                            "limits.connections-max",
-                            "connections",
-                            10_000,
-                            1,
-                            MIB,
-                            "Connections per listener; more are closed on arrival.")
+            number("limits.connections-max", "connections", 10_000, 1, MIB, "Authenticated connections per listener.")
                     .hazard("each connection takes a file descriptor, so raise the process's limit too"),
             number(
                             "limits.handshakes-per-address",

@@ -1,10 +1,5 @@
 package io.meshkit.server.console;
 
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.options.Scope;
-import io.meshkit.options.VerbKind;
-import io.meshkit.server.access.Authenticator;
-import io.meshkit.server.access.PresentedCredentials;
 import io.meshkit.server.config.ServerConfig;
 import io.omnirelay.transport.Route;
 import io.omnirelay.transport.internal.formats.JsonWriter;
@@ -13,13 +8,11 @@ import io.omnirelay.transport.internal.formats.Mapping;
 /** The HTTP route from which the web console reads this node's DNS domain and port, to show a service's DNS names. */
 public final class ConsoleDns {
     private static final String PATH = "/console/dns";
-    /** Requires the lowest access scope, mesh.observe. */
-    private static final RpcRule RULE = new RpcRule(PATH, Scope.SCOPE_OBSERVE, VerbKind.VERB_KIND_NODE, false);
 
     private ConsoleDns() {}
 
     /** Returns the route. Its response omits the domain and the port if DNS is disabled. */
-    public static Route route(Authenticator authenticator, ServerConfig config) {
+    public static Route route(ServerConfig config) {
         Mapping json = Mapping.of("node", config.node());
         ServerConfig.Dns dns = config.dns();
         if (dns != null) {
@@ -27,10 +20,6 @@ public final class ConsoleDns {
             json.put("port", dns.port());
         }
         String body = JsonWriter.compact(json) + "\n";
-        return new Route(PATH, request -> {
-            authenticator.authorize(
-                    PresentedCredentials.of(request.headers().get("authorization"), request.session()), RULE);
-            return Route.Response.json(200, body);
-        });
+        return new Route(PATH, request -> Route.Response.json(200, body));
     }
 }

@@ -17,8 +17,12 @@ import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.Authenticator;
 import io.meshkit.server.access.PresentedCredentials;
 import io.meshkit.server.access.Principal;
+import io.meshkit.server.admission.ChargedBody;
+import io.meshkit.server.admission.Permit;
+import io.meshkit.server.admission.RouteAdmission;
 import io.meshkit.server.rpc.Rpc;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.DiscoveryServiceGrpc;
 import io.meshkit.v1.Peer;
@@ -30,6 +34,7 @@ import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,7 +53,7 @@ import java.util.stream.Stream;
 public final class PrometheusTargets {
     public static final String PATH = "/prometheus/targets";
 
-    private static final RpcRule RULE =
+    public static final RpcRule RULE =
             Rpc.of(DiscoveryServiceGrpc.getResolveServiceMethod()).access();
     private static final RpcRule READ_PEER =
             Rpc.of(PeerServiceGrpc.getGetPeerMethod()).access();
@@ -55,11 +61,18 @@ public final class PrometheusTargets {
     private static final String PREFIX = "__meta_meshkit_";
     private static final long CONFIRM_TIMEOUT_MS = 5_000;
 
-    /**
-     * Limits the total size of each peer's labels, because the largest allowed labels on all peers would exhaust the
-     * heap.
-     */
-    private static final int PEER_LABEL_CHARS_MAX = 2 << 10;
+    /** Limits the labels of a peer, and those of its service, so that one team's labels cannot fill the response. */
+    private static final int LABEL_CHARS_MAX = 2 << 10;
+
+    /** The size of the response bounds the cost of reading peers up to this size. Only the excess is counted. */
+    private static final int ORDINARY_PEER_BYTES = 4 << 10;
+
+    /** After this much excess, the remaining peers of a service are listed without their labels. */
+    private static final long SERVICE_EXCESS_BYTES_MAX = 16 << 20;
+
+    private static final long EXCESS_BYTES_MAX = 256 << 20;
+    private static final String HINT = "request fewer services at a time, with service=NAME";
+    private static final Pattern INVALID_IN_LABEL_NAME = Pattern.compile("[^A-Za-z0-9_]");
 
     private final Discovery discovery;
     private final Catalog catalog;
@@ -77,16 +90,19 @@ public final class PrometheusTargets {
         return new Route(PATH, request -> {
             PresentedCredentials credentials =
                     PresentedCredentials.of(request.headers().get("authorization"), request.session());
-            Principal caller = authenticator.authorize(credentials, RULE);
+
             // If the x-mesh-scope header is present, the caller must hold its scopes, and they must cover this call.
-            authenticator.applyScopeHeader(caller, request.headers().get("x-mesh-scope"), RULE);
+            authenticator.applyScopeHeader(
+                    Principal.current(), request.headers().get("x-mesh-scope"), RULE);
             Set<String> names = parseServiceNames(request.query());
+            // Other scans may run while this one waits for the leader.
+            Permit.releaseReadTurn();
             freshness.confirm(Deadline.inMs(CONFIRM_TIMEOUT_MS));
             // Authorize again, because confirm() has brought this node up to date, which may have revoked the caller's
             // access.
-            return Route.Response.json(
-                    200,
-                    targets(names, authenticator.authorize(credentials, RULE).grants()));
+            Grants grants = authenticator.authorize(credentials, RULE).grants();
+            Waits.await(Permit.awaitReadTurn(RouteAdmission.TIMEOUT_MS), Deadline.inMs(RouteAdmission.TIMEOUT_MS));
+            return new Route.Response(200, "application/json", targets(names, grants));
         });
     }
 
@@ -123,7 +139,7 @@ public final class PrometheusTargets {
      * Returns the targets as JSON. An unknown service is skipped, because an error would make Prometheus keep its old
      * targets.
      */
-    private String targets(Set<String> names, Grants grants) {
+    private byte[] targets(Set<String> names, Grants grants) {
         long nowMs = access.clock().millis();
         Stream<ResolvedService> requestedServices = names.isEmpty()
                 ? catalog.services().stream()
@@ -137,14 +153,65 @@ public final class PrometheusTargets {
                         == null)
                 .toList();
         try (StoreSnapshot view = discovery.snapshot()) {
-            Function<String, Map<String, String>> peerLabels = id -> {
-                RecordRef<Peer> ref = PeerKind.PEER.ref(id);
-                Peer peer = PeerKind.PEER.get(view, ref);
-                return peer != null && grants.checkAccess(READ_PEER, ref, peer, nowMs) == null
-                        ? labels(peer)
-                        : Map.of();
-            };
-            return JsonWriter.compact(visibleServices.stream().flatMap(service -> targets(service, peerLabels)));
+            PeerLabels peerLabels = new PeerLabels(view, grants, nowMs);
+            ChargedBody body = new ChargedBody(HINT);
+            body.append("[");
+            String separator = "";
+            for (ResolvedService service : visibleServices) {
+                peerLabels.startService();
+                for (Iterator<Mapping> targets =
+                                targets(service, peerLabels::read).iterator();
+                        targets.hasNext(); ) {
+                    body.append(separator + JsonWriter.compact(targets.next()));
+                    separator = ",";
+                }
+            }
+            body.append("]");
+            return body.finish();
+        }
+    }
+
+    /** Reads the labels of peers for one request, and bounds the bytes that it reads. */
+    private static final class PeerLabels {
+        private final StoreSnapshot view;
+        private final Grants grants;
+        private final long nowMs;
+        private final boolean mayReadPeers;
+        private long excessBytes;
+        private long serviceExcessBytes;
+
+        PeerLabels(StoreSnapshot view, Grants grants, long nowMs) {
+            this.view = view;
+            this.grants = grants;
+            this.nowMs = nowMs;
+            this.mayReadPeers = grants.checkAccess(READ_PEER, nowMs) == null;
+        }
+
+        void startService() {
+            serviceExcessBytes = 0;
+        }
+
+        Map<String, String> read(String id) {
+            if (serviceExcessBytes > SERVICE_EXCESS_BYTES_MAX) {
+                return Map.of("peer_labels_truncated", "true");
+            }
+            RecordRef<Peer> ref = PeerKind.PEER.ref(id);
+            Peer peer = mayReadPeers ? PeerKind.PEER.get(view, ref) : null;
+            if (peer == null) {
+                return Map.of();
+            }
+            int excess = Math.max(0, peer.getSerializedSize() - ORDINARY_PEER_BYTES);
+            serviceExcessBytes += excess;
+            excessBytes += excess;
+            if (excessBytes > EXCESS_BYTES_MAX) {
+                throw RegistryException.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the large peers of these services exceed " + EXCESS_BYTES_MAX + " bytes",
+                        HINT);
+            }
+            return grants.checkAccess(READ_PEER, ref, peer, nowMs) == null
+                    ? labels("peer", peer.getMeta().getLabelsMap())
+                    : Map.of();
         }
     }
 
@@ -158,10 +225,13 @@ public final class PrometheusTargets {
                         && peer.target().kind() != HostPort.Kind.UNUSABLE)
                 .map(ServiceInstance::peerId)
                 .collect(Collectors.toSet());
+        Map<String, String> serviceLabels =
+                labels("service", service.service().getMeta().getLabelsMap());
         return service.endpoints(Location.UNKNOWN).stream()
                 .filter(endpoint -> reachablePeerIds.contains(endpoint.getPeerId()))
                 .map(endpoint -> {
                     Map<String, String> labels = labels(service.service(), endpoint);
+                    labels.putAll(serviceLabels);
                     labels.putAll(peerLabels.apply(endpoint.getPeerId()));
                     Mapping prefixedLabels = new Mapping();
                     labels.forEach((name, value) -> prefixedLabels.withUnlessEmpty(PREFIX + name, value));
@@ -180,27 +250,26 @@ public final class PrometheusTargets {
         labels.put("subset", endpoint.getSubset());
         labels.put("priority", endpoint.getLeftOut().isEmpty() ? Integer.toString(endpoint.getPriority()) : "");
         labels.put("left_out", endpoint.getLeftOut());
-        // Sorted, so that the same key wins each time if two map to one label name.
-        new TreeMap<>(service.getMeta().getLabelsMap())
-                .forEach((key, value) -> labels.put("service_label_" + labelName(key), value));
+
         return labels;
     }
 
-    private static Map<String, String> labels(Peer peer) {
+    private static Map<String, String> labels(String kind, Map<String, String> recordLabels) {
         Map<String, String> labels = new TreeMap<>();
         int chars = 0;
-        for (Map.Entry<String, String> label : new TreeMap<>(peer.getMeta().getLabelsMap()).entrySet()) {
+        // Sorted, so that the same key wins each time if two map to one label name.
+        for (Map.Entry<String, String> label : new TreeMap<>(recordLabels).entrySet()) {
             chars += label.getKey().length() + label.getValue().length();
-            if (chars > PEER_LABEL_CHARS_MAX) {
-                labels.put("peer_labels_truncated", "true");
+            if (chars > LABEL_CHARS_MAX) {
+                labels.put(kind + "_labels_truncated", "true");
                 break;
             }
-            labels.put("peer_label_" + labelName(label.getKey()), label.getValue());
+            labels.put(kind + "_label_" + labelName(label.getKey()), label.getValue());
         }
         return labels;
     }
 
     private static String labelName(String key) {
-        return key.replaceAll("[^A-Za-z0-9_]", "_");
+        return INVALID_IN_LABEL_NAME.matcher(key).replaceAll("_");
     }
 }

@@ -1,6 +1,7 @@
 package io.meshkit.server.dns;
 
 import com.codahale.metrics.MetricRegistry;
+import io.meshkit.server.admission.Admission;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.CatalogFreshness;
@@ -22,8 +23,9 @@ import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.TransportEvents;
-import io.omnirelay.transport.http.ConnectionLimit;
 import io.omnirelay.transport.http.EventLoops;
+import io.omnirelay.transport.internal.connections.ConnectionTable;
+import io.omnirelay.transport.internal.connections.TcpAcceptor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,13 +42,15 @@ public final class DnsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
     private static final int QUERY_BYTES_MAX = 2_048;
     private static final int IDLE_SECONDS = 10;
-    private static final int UNSENT_BYTES_MAX = 256 << 10;
+    private static final int UNSENT_BYTES_MAX = 16 << 10;
 
     private final EventLoops loops = new EventLoops();
     private final DnsResponder responder;
     private final UdpSockets udp;
+    private final Admission admission;
 
-    private DnsServer(InetSocketAddress address, DnsResponder responder) {
+    private DnsServer(InetSocketAddress address, Admission admission, DnsResponder responder) {
+        this.admission = admission;
         this.udp = new UdpSockets(loops, address, new UdpHandler());
         this.responder = responder;
     }
@@ -59,6 +63,7 @@ public final class DnsServer implements AutoCloseable {
     public static DnsServer start(
             ServerConfig.Dns config,
             int connectionsMax,
+            Admission admission,
             Catalog catalog,
             CatalogFreshness freshness,
             MetricRegistry metrics)
@@ -66,6 +71,7 @@ public final class DnsServer implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(config.host(), config.port());
         DnsServer server = new DnsServer(
                 address,
+                admission,
                 new DnsResponder(
                         new MeshZone(catalog, config.domain(), config.ttlSeconds()),
                         config.udpBytesMax(),
@@ -89,7 +95,7 @@ public final class DnsServer implements AutoCloseable {
         return new ServerBootstrap()
                 .group(loops.acceptors(), loops.workers())
                 .channel(loops.channelType())
-                .handler(new ConnectionLimit(connectionsMax, TransportEvents.NONE))
+                .handler(new TcpAcceptor(new ConnectionTable(0, connectionsMax, "DNS", TransportEvents.NONE)))
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(UNSENT_BYTES_MAX / 2, UNSENT_BYTES_MAX))
@@ -110,7 +116,7 @@ public final class DnsServer implements AutoCloseable {
     /** Returns the response, or empty if the query is to be dropped, as when the channel's write buffer is full. */
     private Optional<ByteBuf> respond(
             ChannelHandlerContext context, ByteBuf query, boolean isUdp, SocketAddress client, SocketAddress server) {
-        return context.channel().isWritable()
+        return context.channel().isWritable() && admission.tryAdmitDnsQuery(ip(client))
                 ? responder
                         .respond(ByteBufUtil.getBytes(query), isUdp, ip(client), ip(server))
                         .map(Unpooled::wrappedBuffer)

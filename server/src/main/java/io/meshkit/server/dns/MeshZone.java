@@ -137,9 +137,8 @@ final class MeshZone {
                         .filter(subset -> service.weight(subset) > 0)
                         .toList();
         boolean isSrvQuery = question.type() == Type.SRV;
-        Stream<Target> targets =
-                Targets.of(service, subsets, instance -> isSrvQuery || instance.hasIp(), question.client()).stream()
-                        .filter(target -> target.priority() == 0 || (isSrvQuery && !bestOnly));
+        Stream<Target> targets = Targets.of(service, subsets, !isSrvQuery, question.client()).stream()
+                .filter(target -> target.priority() == 0 || (isSrvQuery && !bestOnly));
         return Optional.of(
                 isSrvQuery ? srvRecords(question, targets) : addresses(question, targets.map(Target::address)));
     }

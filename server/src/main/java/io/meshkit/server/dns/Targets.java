@@ -2,7 +2,6 @@ package io.meshkit.server.dns;
 
 import com.google.common.hash.Hashing;
 import io.meshkit.domain.services.HostPort;
-import io.meshkit.domain.services.Location;
 import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
 import java.net.InetAddress;
@@ -12,7 +11,6 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -51,13 +49,11 @@ final class Targets {
      * Returns the peers by priority. Within a priority, the subsets are interleaved, so that a truncated answer still
      * has peers of every subset.
      */
-    static List<Target> of(
-            ResolvedService service, List<String> subsets, Predicate<ServiceInstance> usable, InetAddress client) {
+    static List<Target> of(ResolvedService service, List<String> subsets, boolean needsIp, InetAddress client) {
         byte[] seed = client.getAddress();
         List<Target> targets = new ArrayList<>();
         for (String subset : subsets) {
-            List<List<ServiceInstance>> priorities = service.priorities(
-                    service.serving(subset).stream().filter(usable).toList(), Location.UNKNOWN);
+            List<List<ServiceInstance>> priorities = PeerSamples.of(service, subset, needsIp, client);
             int weight = subsets.size() == 1 ? 1 : service.weight(subset);
             for (int priority = 0; priority < priorities.size(); priority++) {
                 List<HashedAddress> rankedPeers = priorities.get(priority).stream()

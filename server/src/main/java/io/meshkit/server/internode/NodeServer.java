@@ -10,24 +10,46 @@ import io.meshkit.server.rpc.leader.LeaderLog;
 import io.meshkit.server.rpc.status.QuorumStatus;
 import io.meshkit.server.tracing.Tracing;
 import io.meshkit.storage.DurableFiles;
+import io.netty.channel.ServerChannel;
 import io.omnirelay.transport.BindFailedException;
+import io.omnirelay.transport.Refusal;
+import io.omnirelay.transport.TransportEvents;
+import io.omnirelay.transport.http.EventLoops;
+import io.omnirelay.transport.internal.connections.TcpAcceptor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The gRPC server on the node port, which serves the member-to-member RPCs outside Raft, such as forwarded commands and
  * checkpoint transfers. It uses mutual TLS, and {@link NodeGate} authorizes each call.
  */
 public final class NodeServer implements AutoCloseable {
-    private final Server server;
+    private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
 
-    private NodeServer(Server server) {
+    /** Limits the file descriptors that connections without a member's certificate can take. */
+    private static final int HANDSHAKES_MAX = 32;
+
+    private static final TransportEvents EVICTION_LOG = new TransportEvents() {
+        @Override
+        public void connectionRefused(SocketAddress remote, Refusal reason, String detail) {
+            LOG.warn("refused a connection from {} on the node port: {}", remote, detail);
+        }
+    };
+
+    private final Server server;
+    private final EventLoops loops;
+
+    private NodeServer(Server server, EventLoops loops) {
+        this.loops = loops;
         this.server = server;
     }
 
@@ -55,8 +77,18 @@ public final class NodeServer implements AutoCloseable {
         // Remove what an interrupted transfer may have left behind.
         DurableFiles.deleteTree(workDirectory);
         CheckpointSender checkpoints = new CheckpointSender(replica, workDirectory, checkpointBytesPerSecond);
+        EventLoops loops = new EventLoops();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(
                         config.listen().host(), config.listen().nodePort()))
+                .bossEventLoopGroup(loops.acceptors())
+                .workerEventLoopGroup(loops.workers())
+                .channelFactory(() -> {
+                    ServerChannel channel = loops.newChannel();
+                    channel.pipeline()
+                            .addLast(TcpAcceptor.limitingHandshakes(
+                                    HANDSHAKES_MAX, "unfinished TLS handshakes", EVICTION_LOG));
+                    return channel;
+                })
                 .sslContext(tls.serverContext())
                 .executor(executor)
                 .permitKeepAliveTime(500, TimeUnit.MILLISECONDS)
@@ -72,8 +104,9 @@ public final class NodeServer implements AutoCloseable {
         builder.intercept(new NodeGate(replica, revocationCheck, clock));
         Server server = builder.build();
         try {
-            return new NodeServer(server.start());
+            return new NodeServer(server.start(), loops);
         } catch (IOException e) {
+            loops.close();
             throw new BindFailedException(
                     "node-to-node calls",
                     config.listen().host(),
@@ -85,5 +118,13 @@ public final class NodeServer implements AutoCloseable {
     @Override
     public void close() {
         server.shutdownNow();
+        try {
+            // gRPC needs the event loops to end its calls.
+            server.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            loops.close();
+        }
     }
 }

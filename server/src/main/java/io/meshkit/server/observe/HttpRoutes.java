@@ -1,16 +1,11 @@
 package io.meshkit.server.observe;
 
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.options.Scope;
-import io.meshkit.options.VerbKind;
-import io.meshkit.server.access.Authenticator;
-import io.meshkit.server.access.PresentedCredentials;
+import io.meshkit.server.access.Principal;
 import io.meshkit.server.rpc.status.QuorumStatus;
 import io.meshkit.server.rpc.status.Readiness;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.omnirelay.transport.Route;
-import io.omnirelay.transport.Route.Request;
 import io.omnirelay.transport.Route.Response;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
@@ -26,19 +21,13 @@ import java.util.function.Supplier;
 public final class HttpRoutes {
     private static final long DETAILS_TIMEOUT_MS = 2_000;
 
-    private final Authenticator authenticator;
     private final Readiness readiness;
     private final QuorumStatus status;
     private final Supplier<String> metrics;
     private final Supplier<byte[]> openApi;
 
-    public HttpRoutes(
-            Authenticator authenticator,
-            Readiness readiness,
-            QuorumStatus status,
-            Supplier<String> metrics,
-            Supplier<byte[]> openApi) {
-        this.authenticator = authenticator;
+    public HttpRoutes(Readiness readiness, QuorumStatus status, Supplier<String> metrics, Supplier<byte[]> openApi) {
+
         this.readiness = readiness;
         this.status = status;
         this.metrics = metrics;
@@ -49,12 +38,9 @@ public final class HttpRoutes {
         return List.of(
                 new Route("/livez", request -> livenessResponse()),
                 new Route("/readyz", request -> readinessResponse()),
-                new Route("/healthz", this::healthResponse),
-                new Route("/metrics", request -> requireObserveScope(request, this::metrics)),
-                new Route(
-                        "/openapi.json",
-                        request -> requireObserveScope(
-                                request, () -> new Response(200, "application/json", openApi.get()))));
+                new Route("/healthz", request -> healthResponse()),
+                new Route("/metrics", request -> metrics()),
+                new Route("/openapi.json", request -> new Response(200, "application/json", openApi.get())));
     }
 
     private Response livenessResponse() {
@@ -72,12 +58,8 @@ public final class HttpRoutes {
     }
 
     /** Like {@code /readyz}, but with details for callers that may see them. */
-    private Response healthResponse(Request request) {
-        if (authenticator.isAnonymous(
-                PresentedCredentials.of(request.headers().get("authorization"), request.session()))) {
-            return readinessResponse();
-        }
-        return requireObserveScope(request, this::detailsResponse);
+    private Response healthResponse() {
+        return Principal.KEY.get() == null ? readinessResponse() : detailsResponse();
     }
 
     private Response detailsResponse() {
@@ -98,16 +80,5 @@ public final class HttpRoutes {
 
     private Response metrics() {
         return new Response(200, PrometheusText.CONTENT_TYPE, metrics.get().getBytes(StandardCharsets.UTF_8));
-    }
-
-    /**
-     * Runs the handler if the caller has {@code mesh.observe}. The route is authorized like an RPC that the node serves
-     * itself and that is not open to every authenticated caller.
-     */
-    private Response requireObserveScope(Request request, Supplier<Response> handler) {
-        authenticator.authorize(
-                PresentedCredentials.of(request.headers().get("authorization"), request.session()),
-                new RpcRule(request.path(), Scope.SCOPE_OBSERVE, VerbKind.VERB_KIND_NODE, false));
-        return handler.get();
     }
 }

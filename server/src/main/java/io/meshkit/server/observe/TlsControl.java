@@ -6,11 +6,6 @@ import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.options.Scope;
-import io.meshkit.options.VerbKind;
-import io.meshkit.server.access.Authenticator;
-import io.meshkit.server.access.PresentedCredentials;
 import io.meshkit.v1.CertificateInUse;
 import io.omnirelay.transport.Route;
 import io.omnirelay.transport.Route.Request;
@@ -30,7 +25,7 @@ import java.util.function.ToLongFunction;
  * them (scope {@code mesh.observe}), and {@code POST} reloads their files immediately (scope {@code mesh.admin}). It
  * never returns a key. Static helpers supply the same data for the node's status and metrics. Thread-safe.
  */
-public record TlsControl(Authenticator authenticator, TlsWatcher watcher, InstantSource clock) {
+public record TlsControl(TlsWatcher watcher, InstantSource clock) {
     private static final String PATH = "/omnirelay/control/tls";
 
     public Route route() {
@@ -78,13 +73,7 @@ public record TlsControl(Authenticator authenticator, TlsWatcher watcher, Instan
 
     private Response handle(Request request) {
         boolean reload = request.method().equals("POST");
-        authenticator.authorize(
-                PresentedCredentials.of(request.headers().get("authorization"), request.session()),
-                new RpcRule(
-                        request.path(),
-                        reload ? Scope.SCOPE_ADMIN : Scope.SCOPE_OBSERVE,
-                        VerbKind.VERB_KIND_NODE,
-                        false));
+
         List<WatchedTls.Status> statuses = reload ? watcher.reload() : watcher.status();
         if (reload) {
             for (WatchedTls.Status item : statuses) {

@@ -1,36 +1,23 @@
 package io.meshkit.server.wiring;
 
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
-import io.meshkit.server.access.AccessInterceptor;
-import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.admission.ConnectionBurst;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.experiments.ActiveFault;
-import io.meshkit.server.observe.RequestObserver;
 import io.meshkit.server.observe.TransportMetrics;
-import io.meshkit.server.policy.PolicyEndpoints;
 import io.meshkit.server.reload.LiveConfig;
-import io.meshkit.server.rpc.Contract;
-import io.meshkit.server.xds.XdsService;
 import io.omnirelay.transport.Cors;
 import io.omnirelay.transport.OmniRelayServer;
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.policy.PolicyGate;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops the server on the client ports (HTTPS and gRPC). It installs the plain HTTP routes, and the API's
- * services behind their chain of interceptors: transport policy, authorization, tracing, metrics, admission control and
- * injected faults.
+ * Starts and stops the server on the client ports (HTTPS and gRPC). {@link AdmittedEndpoints} installs what it serves.
  *
  * <p>The strings passed to {@code liveNumber} and {@code liveConfig} are only labels for settings that can be reloaded
  * while the node runs.
@@ -68,10 +55,7 @@ final class ClientEndpoints implements AutoCloseable {
     static ClientEndpoints start(FeatureContext featureContext) throws IOException {
         NodeContext node = featureContext.node;
         LiveConfig liveConfig = node.liveConfig();
-        PolicyGate policy = featureContext.clientState.gate();
         ActiveFault activeFault = node.activeFault();
-        AccessInterceptor access =
-                new AccessInterceptor(featureContext.authenticator, XdsService.withRules(Contract.rules()));
         // While many clients connect at once, their registrations wait briefly ("linger") to share Raft log entries.
         ConnectionBurst connectionBurst = new ConnectionBurst(
                 node.liveNumber(
@@ -82,17 +66,6 @@ final class ClientEndpoints implements AutoCloseable {
         ConnectionLimits connectionLimits = ConnectionLimits.of(config);
         // Warns if the process's open-file limit allows fewer connections than are configured.
         connectionLimits.warnIfBelow(config.limits().connectionsMax());
-        // The transport policy and the access check come first, so only calls that pass both are traced and measured,
-        // and their principal is known by then.
-        List<ServerInterceptor> chain = new ArrayList<>(List.of(policy, access));
-        chain.addAll(node.tracing().clientPortInterceptors());
-        chain.add(new RequestObserver(
-                node.metrics(),
-                node.liveNumber(
-                        "slow requests", currentConfig -> currentConfig.limits().slowRequestMs())));
-        chain.add(new AdmissionInterceptor(featureContext.admission, Contract.scopes(), node.clock()));
-        chain.add(connectionBurst);
-        chain.add(activeFault);
         OmniRelayServer.Builder builder = OmniRelayServer.builder()
                 .host(config.listen().host())
                 .httpsPort(config.listen().httpsPort())
@@ -103,19 +76,11 @@ final class ClientEndpoints implements AutoCloseable {
                         config.clientTlsRules().http3(),
                         config.clientTlsRules().grpc())
                 .cors(Cors.of(config.corsOrigins()))
-                .limits(toTransportLimits(config.limits(), connectionLimits.clientSocketsMax()))
+                .limits(toTransportLimits(config.limits(), connectionLimits))
                 .http3(config.http3())
                 .events(new TransportMetrics(node.metrics(), connectionBurst))
-                .executor(featureContext.clientState.priorities())
-                .reflectionGuard(access)
-                .reflectionGuard(policy)
-                .sessionGuard(access)
-                .services(featureContext.services.stream()
-                        .map(service -> ServerInterceptors.interceptForward(service, chain))
-                        .toList());
-        featureContext.routes.forEach(
-                route -> builder.route(policy.guarded(route, PolicyEndpoints.endpointOfRoute(route.path()))));
-        OmniRelayServer server = builder.start();
+                .executor(featureContext.clientState.priorities());
+        OmniRelayServer server = AdmittedEndpoints.start(builder, featureContext, connectionBurst);
         // Simulates a firewall that drops HTTP/3 packets while a chaos fault asks for it.
         server.dropHttp3(() -> activeFault.refuses("http3"));
         liveConfig.subscribe("web pages", ServerConfig::corsOrigins, origins -> server.cors(Cors.of(origins)));
@@ -148,13 +113,14 @@ final class ClientEndpoints implements AutoCloseable {
                 .start();
     }
 
-    private static TransportLimits toTransportLimits(ServerConfig.Limits limits, int socketsMax) {
+    private static TransportLimits toTransportLimits(ServerConfig.Limits limits, ConnectionLimits connections) {
         return TransportLimits.builder()
                 .requestBodyBytesMax(limits.requestBytesMax() + REQUEST_SIZE_MARGIN_BYTES)
                 .requestTimeoutDefault(Duration.ofMillis(limits.requestTimeoutMs()))
                 .requestTimeoutMax(Duration.ofMillis(limits.requestTimeoutMs()))
                 .connectionsMax(limits.connectionsMax())
-                .socketsMax(socketsMax)
+                .socketsMax(connections.clientSocketsMax())
+                .spareConnections(connections.spare())
                 .handshakesPerAddress(
                         limits.handshakesPerAddress() == 0 ? HANDSHAKES_PER_ADDRESS : limits.handshakesPerAddress())
                 .handshakeTimeout(HANDSHAKE_TIMEOUT)

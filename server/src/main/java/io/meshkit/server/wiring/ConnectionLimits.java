@@ -2,6 +2,7 @@ package io.meshkit.server.wiring;
 
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.lifecycle.RuntimeInfo;
+import io.omnirelay.transport.internal.connections.ConnectionTable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,20 +11,25 @@ import org.slf4j.LoggerFactory;
  * descriptors without which the node would halt.
  *
  * @param clientSocketsMax the limit for the HTTPS and gRPC ports together
+ * @param spare the places beyond the limits of the client ports, in which new connections can authenticate
  * @param dnsSocketsMax the limit for the DNS port
  */
-record ConnectionLimits(int clientSocketsMax, int dnsSocketsMax) {
+record ConnectionLimits(int clientSocketsMax, int spare, int dnsSocketsMax) {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
 
     /**
      * The descriptors reserved for jars, event loops, logs, the Raft log, checkpoints, probes and member connections.
+     * Each core adds up to eight event loops with three descriptors each.
      */
-    private static final int RESERVED_DESCRIPTORS = 320;
+    private static final int RESERVED_DESCRIPTORS =
+            272 + 24 * Math.max(2, Runtime.getRuntime().availableProcessors());
 
     /** An administrator must be able to connect even if the limit is far too low. */
     private static final int SOCKETS_MIN = 32;
 
     private static final int DNS_SOCKETS_MAX = 1_024;
+    private static final int SPARE_MIN = 8;
+    private static final int SPARE_MAX = 512;
 
     static ConnectionLimits of(ServerConfig config) {
         long limit = RuntimeInfo.openFilesMax().orElse(Long.MAX_VALUE);
@@ -31,7 +37,10 @@ record ConnectionLimits(int clientSocketsMax, int dnsSocketsMax) {
                 limit - RESERVED_DESCRIPTORS - config.storage().options().openFilesMax();
         int sockets = Math.clamp(freeDescriptors, SOCKETS_MIN, Integer.MAX_VALUE);
         int dnsSocketsMax = config.dns() == null ? 0 : Math.min(DNS_SOCKETS_MAX, sockets / 4);
-        return new ConnectionLimits(sockets - dnsSocketsMax, dnsSocketsMax);
+        int spare = Math.clamp(Math.min(sockets, config.limits().connectionsMax()) / 16, SPARE_MIN, SPARE_MAX);
+        int closingSockets = ConnectionTable.closingMax(spare)
+                + (dnsSocketsMax == 0 ? 0 : ConnectionTable.closingMax(dnsSocketsMax));
+        return new ConnectionLimits(sockets - dnsSocketsMax - spare - closingSockets, spare, dnsSocketsMax);
     }
 
     void warnIfBelow(int connectionsMax) {

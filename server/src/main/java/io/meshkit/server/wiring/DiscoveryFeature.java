@@ -34,7 +34,10 @@ final class DiscoveryFeature {
                         freshness.start(() -> dns != null || xds.hasStreams(), xds::recheckStreams));
         if (dns != null) {
             int socketsMax = ConnectionLimits.of(node.config()).dnsSocketsMax();
-            node.shutdownStack().add("DNS port", DnsServer.start(dns, socketsMax, catalog, freshness, node.metrics()));
+            node.shutdownStack()
+                    .add(
+                            "DNS port",
+                            DnsServer.start(dns, socketsMax, api.admission, catalog, freshness, node.metrics()));
         }
         ServiceStatuses statuses =
                 new ServiceStatuses(node.config().node(), catalog, freshness, xds::clients, api.leases::summary);

@@ -57,7 +57,7 @@ final class FeatureContext {
      * message.
      */
     final Map<String, RequestPreprocessors.Preprocessor> preprocessors = new HashMap<>();
-    /** Plain HTTP routes that are not defined in the protos. */
+    /** Plain HTTP routes that are not defined in the protos. Each needs a row in {@link RouteTable}. */
     final List<Route> routes = new ArrayList<>();
     /** The gRPC services that the client ports serve. */
     final List<ServerServiceDefinition> services = new ArrayList<>();

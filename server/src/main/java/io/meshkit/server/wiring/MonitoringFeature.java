@@ -27,14 +27,13 @@ record MonitoringFeature(Supplier<Map<String, Number>> replicaMetrics) {
         NodeGauges.register(
                 node.metrics(), context.replica, nodeServices.barrier(), config.dataDirectory(), disk, node.version());
         HttpRoutes routes = new HttpRoutes(
-                context.authenticator,
                 nodeServices.readiness(),
                 nodeServices.status(),
                 () -> PrometheusText.render(node.metrics(), replicaMetrics.get(), config.formerMetricNames()),
                 new OpenApiDocument(node.version()));
         context.routes.addAll(routes.all());
         context.routes.addAll(ConsoleFiles.routes());
-        context.routes.add(ConsoleDns.route(context.authenticator, config));
+        context.routes.add(ConsoleDns.route(config));
         context.routes.add(IndexRoute.route(Contract.SERVICES));
     }
 }

@@ -18,6 +18,6 @@ record ReloadFeature(Reloader reloader) {
         // The arguments select the configured log level, apply a new level, and read the one in effect.
         node.liveConfig().register("log", currentConfig -> currentConfig.log().level(), Logging::level, Logging::level);
         api.handlers.putAll(new ReloadRpcHandlers(node.config().node(), reloader).handlers());
-        api.routes.add(new TlsControl(api.authenticator, node.certificates(), node.clock()).route());
+        api.routes.add(new TlsControl(node.certificates(), node.clock()).route());
     }
 }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import java.net.InetAddress;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +48,35 @@ class AdmissionTest {
         assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
         assertThat(refusal.detail().hasRetryDelay()).isTrue();
         return refusal;
+    }
+
+    @Test
+    void callersWithoutACredential_leaveRoomForIdentities_andHealthChecksNeedNone() {
+        Admission admission =
+                admission(new AdmissionLimits(0, 1, 100, 100, 10, 1, 100, 100, 1 << 20, 1 << 20, 1 << 20));
+        int anonymous = 0;
+        while (catchThrowableOfType(
+                        RegistryException.class,
+                        () -> admission.admit(null, null, "/", CallKind.SMALL, () -> Instant.EPOCH))
+                == null) {
+            anonymous++;
+        }
+        for (int i = 0; i < 1_000; i++) {
+            admission.admit(null, null, "/livez", CallKind.HEALTH, () -> Instant.EPOCH);
+        }
+
+        assertThat(anonymous).isEqualTo(6);
+        assertThat(fill(admission, "fleet", CallKind.SMALL)).isEqualTo(72);
+        assertThat(fill(admission, "other", CallKind.SMALL)).isPositive();
+    }
+
+    @Test
+    void dnsQueries_countAgainstTheRateOfTheirAddress() {
+        Admission admission = admission(limits(1, 1, 100, 100, 10));
+
+        assertThat(List.of("192.0.2.1", "192.0.2.1", "192.0.2.2"))
+                .map(address -> admission.tryAdmitDnsQuery(InetAddress.ofLiteral(address)))
+                .containsExactly(true, false, true);
     }
 
     @Test

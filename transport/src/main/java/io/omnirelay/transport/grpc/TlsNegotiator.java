@@ -20,6 +20,7 @@ import io.netty.util.AsciiString;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.internal.HandshakeQueue;
+import io.omnirelay.transport.internal.call.ClientConnection;
 import io.omnirelay.transport.internal.call.ClientPools;
 import io.omnirelay.transport.internal.call.UnreadOutputLimiter;
 import java.util.concurrent.Executor;
@@ -108,7 +109,8 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
             }
             // GrpcPortConnection.install takes over the reading of request messages, to apply timeouts and memory
             // limits.
-            Attributes attributes = Attributes.newBuilder()
+            Attributes attributes = ClientConnection.of(ctx.channel(), memoryPools)
+                    .newAttributes()
                     .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
                     .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
                     .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, ssl.engine().getSession())

@@ -13,8 +13,11 @@ import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.omnirelay.transport.TransportEvents;
+import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.connections.ConnectionTable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Netty I/O threads that all listeners of one server share. They use epoll where it is available, and otherwise the
@@ -23,7 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class EventLoops implements AutoCloseable {
     private final EventLoopGroup acceptors;
     private final EventLoopGroup workers;
-    private final AtomicInteger openConnectionCount = new AtomicInteger();
+    private @Nullable ConnectionTable connections;
+    private @Nullable ConnectionTable sockets;
 
     /** Creates the groups; Netty starts their threads on first use. */
     public EventLoops() {
@@ -43,9 +47,20 @@ public final class EventLoops implements AutoCloseable {
         return workers;
     }
 
-    /** Returns the counter of the open TCP connections of all listeners. */
-    AtomicInteger sockets() {
-        return openConnectionCount;
+    /** Returns the connections of all listeners, with the limits of the first one. The result is not public API. */
+    public synchronized ConnectionTable connections(TransportLimits limits, TransportEvents events) {
+        if (connections == null) {
+            connections = ConnectionTable.ofServer(limits, events);
+        }
+        return connections;
+    }
+
+    /** Returns the TCP connections among them. */
+    synchronized ConnectionTable sockets(TransportLimits limits, TransportEvents events) {
+        if (sockets == null) {
+            sockets = connections(limits, events).part(limits.socketsMax(), "the limit on open files");
+        }
+        return sockets;
     }
 
     /** Returns the TCP server channel class that matches these event loops. */

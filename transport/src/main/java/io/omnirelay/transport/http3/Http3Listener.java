@@ -25,12 +25,11 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.omnirelay.transport.BindFailedException;
-import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.RequestStreams;
-import java.net.InetSocketAddress;
+import io.omnirelay.transport.internal.connections.ConnectionTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -62,12 +61,18 @@ public final class Http3Listener {
     private final Http3Options options;
     private final TransportEvents events;
     private final RequestStreams streams;
+    private final ConnectionTable table;
     private final Map<QuicChannel, ServerConnection> connections = new ConcurrentHashMap<>();
     private volatile boolean draining;
     private @Nullable Channel socket;
 
     private Http3Listener(
-            TransportLimits limits, Http3Options options, TransportEvents events, RequestStreams streams) {
+            TransportLimits limits,
+            Http3Options options,
+            TransportEvents events,
+            RequestStreams streams,
+            ConnectionTable table) {
+        this.table = table;
         this.limits = limits;
         this.options = options;
         this.events = events;
@@ -100,7 +105,8 @@ public final class Http3Listener {
             TransportEvents events,
             RequestStreams streams)
             throws BindFailedException {
-        Http3Listener listener = new Http3Listener(limits, options, events, streams);
+        ConnectionTable table = loops.connections(limits, events).part(limits.connectionsMax(), "connectionsMax");
+        Http3Listener listener = new Http3Listener(limits, options, events, streams, table);
         SegmentedWrites segmentedWrites =
                 new SegmentedWrites(Epoll.isAvailable() && EpollDatagramChannel.isSegmentedDatagramPacketSupported());
         ChannelHandler codec = listener.createCodec(tls, segmentedWrites);
@@ -165,21 +171,18 @@ public final class Http3Listener {
     }
 
     private void initConnection(QuicChannel channel) {
-        if (draining || connections.size() >= limits.connectionsMax()) {
-            if (!draining) {
-                events.connectionRefused(
-                        channel.remoteSocketAddress() == null
-                                ? InetSocketAddress.createUnresolved("unknown", 0)
-                                : channel.remoteSocketAddress(),
-                        Refusal.TOO_MANY,
-                        "more than " + limits.connectionsMax() + " connections (connectionsMax)");
-            }
+        if (draining
+                || table.add(
+                                channel,
+                                channel::remoteSocketAddress,
+                                () -> channel.eventLoop().execute(() -> closeAsExcess(channel)))
+                        == null) {
             channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelActive(ChannelHandlerContext ctx) {
                     // Close only after the handshake, because until then the client cannot authenticate the close
                     // frame.
-                    channel.close(true, Http3ErrorCode.H3_EXCESSIVE_LOAD.code(), Unpooled.EMPTY_BUFFER);
+                    closeAsExcess(channel);
                 }
 
                 @Override
@@ -206,6 +209,10 @@ public final class Http3Listener {
                                 null,
                                 new DefaultHttp3SettingsFrame(settings()),
                                 true));
+    }
+
+    private static void closeAsExcess(QuicChannel channel) {
+        channel.close(true, Http3ErrorCode.H3_EXCESSIVE_LOAD.code(), Unpooled.EMPTY_BUFFER);
     }
 
     private Http3Settings settings() {

@@ -16,6 +16,7 @@ import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.ConnectionInfo;
+import io.omnirelay.transport.internal.connections.ConnectionSlot;
 import io.omnirelay.transport.tls.TlsFailures;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -104,7 +105,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        ctx.channel()
+        Future<?> timeout = ctx.channel()
                 .eventLoop()
                 .schedule(
                         () -> {
@@ -116,11 +117,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                         },
                         handshakeTimeout.toNanos(),
                         TimeUnit.NANOSECONDS);
+        // The timer would keep a closed connection in memory.
+        channel.closeFuture().addListener(closed -> timeout.cancel(false));
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         ConnectionInfo connectionInfo = info();
+        Objects.requireNonNull(ConnectionSlot.of(channel)).onEstablished(connectionInfo.session());
         events.connectionOpened(Protocol.HTTP_3, connectionInfo.remote());
         Future<?> timer = channel.eventLoop()
                 .scheduleAtFixedRate(

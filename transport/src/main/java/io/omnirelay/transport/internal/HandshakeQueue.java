@@ -10,12 +10,13 @@ import io.omnirelay.transport.TransportEvents;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -56,9 +57,19 @@ public final class HandshakeQueue {
      */
     static final Duration ESTABLISHED_AFTER = Duration.ofSeconds(20);
 
+    /**
+     * An address is taken to abandon its handshakes when this many times the initial limit have stalled, and no slow one
+     * has succeeded meanwhile, as it would on a host that is merely overloaded. Its newest handshakes then go first, and
+     * each gives up its slot after {@link #ABANDONED_AFTER}, so that a healthy client does not wait behind thousands.
+     */
+    static final int STALLED_LIMITS_MAX = 3;
+
+    static final Duration ABANDONED_AFTER = Duration.ofMillis(50);
+
     private final int initialLimit;
     private final TransportEvents events;
     private final Map<InetAddress, Host> hosts = new HashMap<>();
+    private long nextSequence;
 
     /** Creates a queue. {@code initialLimit} applies to an address that has few established connections. */
     public HandshakeQueue(int initialLimit, TransportEvents events) {
@@ -69,15 +80,19 @@ public final class HandshakeQueue {
     /** The handshakes and established connections of one client address. */
     private final class Host {
         final Set<Handshake> inFlight = new HashSet<>();
-        final Set<Handshake> waiting = new LinkedHashSet<>();
+        final TreeSet<Handshake> waiting = new TreeSet<>(Comparator.comparingLong(entry -> entry.sequence));
+
+        /** The open handshakes that have stalled since a slow one last succeeded. */
+        final Set<Handshake> stalled = new HashSet<>();
+
         double accruedSlots;
         int establishedConnections;
 
         void start(int count) {
             for (int i = 0; i < count && !waiting.isEmpty(); i++) {
-                Handshake next = waiting.iterator().next();
+                Handshake next = abandonsHandshakes() ? waiting.last() : waiting.first();
                 waiting.remove(next);
-                inFlight.add(next);
+                giveSlot(next);
                 next.gateContext.executor().execute(next::start);
             }
         }
@@ -96,8 +111,21 @@ public final class HandshakeQueue {
             return 2;
         }
 
+        void giveSlot(Handshake entry) {
+            inFlight.add(entry);
+            entry.hasShortSlot = abandonsHandshakes();
+        }
+
+        boolean abandonsHandshakes() {
+            return stalled.size() / STALLED_LIMITS_MAX >= limit();
+        }
+
+        int limit() {
+            return Math.max(initialLimit, establishedConnections / CONNECTIONS_PER_HANDSHAKE);
+        }
+
         int freeSlots() {
-            return Math.max(initialLimit, establishedConnections / CONNECTIONS_PER_HANDSHAKE) - inFlight.size();
+            return limit() - inFlight.size();
         }
     }
 
@@ -119,7 +147,12 @@ public final class HandshakeQueue {
     private synchronized boolean enqueue(Handshake entry) {
         Host host = hosts.computeIfAbsent(entry.address, address -> new Host());
         boolean canStart = host.freeSlots() > 0;
-        (canStart ? host.inFlight : host.waiting).add(entry);
+        entry.sequence = nextSequence++;
+        if (canStart) {
+            host.giveSlot(entry);
+        } else {
+            host.waiting.add(entry);
+        }
         return canStart;
     }
 
@@ -129,8 +162,16 @@ public final class HandshakeQueue {
             return;
         }
         host.waiting.remove(entry);
+        if (stalled) {
+            host.stalled.add(entry);
+        } else if (entry.isSlow && entry.handshake.isSuccess()) {
+            host.stalled.clear();
+        } else {
+            host.stalled.remove(entry);
+        }
         if (host.inFlight.remove(entry)) {
-            host.start(Math.max(host.freeSlots(), stalled ? host.replacementsForStall() : 0));
+            host.start(Math.max(
+                    host.freeSlots(), stalled && !host.abandonsHandshakes() ? host.replacementsForStall() : 0));
         }
         removeIfUnused(entry.address, host);
     }
@@ -143,7 +184,7 @@ public final class HandshakeQueue {
     }
 
     private void removeIfUnused(InetAddress address, Host host) {
-        if (host.inFlight.isEmpty() && host.establishedConnections == 0) {
+        if (host.inFlight.isEmpty() && host.stalled.isEmpty() && host.establishedConnections == 0) {
             hosts.remove(address);
         }
     }
@@ -152,6 +193,9 @@ public final class HandshakeQueue {
         private final ChannelHandlerContext gateContext;
         private final Future<?> handshake;
         private final InetAddress address;
+        private long sequence;
+        private boolean hasShortSlot;
+        private boolean isSlow;
 
         Handshake(ChannelHandlerContext gateContext, Future<?> handshake) {
             this.gateContext = gateContext;
@@ -161,13 +205,16 @@ public final class HandshakeQueue {
 
         void start() {
             if (!handshake.isDone()) {
-                Future<?> timer = gateContext
-                        .executor()
-                        .schedule(() -> releaseSlot(this, true), STALLED_AFTER.toMillis(), TimeUnit.MILLISECONDS);
-                handshake.addListener(done -> timer.cancel(false));
+                unlessDoneAfter(STALLED_AFTER, () -> isSlow = true);
+                unlessDoneAfter(hasShortSlot ? ABANDONED_AFTER : STALLED_AFTER, () -> releaseSlot(this, true));
                 // Removing the gate passes the buffered ClientHello to the TLS handler, which starts the handshake.
                 gateContext.pipeline().remove(gateContext.handler());
             }
+        }
+
+        private void unlessDoneAfter(Duration delay, Runnable action) {
+            Future<?> timer = gateContext.executor().schedule(action, delay.toMillis(), TimeUnit.MILLISECONDS);
+            handshake.addListener(done -> timer.cancel(false));
         }
 
         void finish() {

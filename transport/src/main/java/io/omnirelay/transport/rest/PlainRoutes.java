@@ -1,5 +1,6 @@
 package io.omnirelay.transport.rest;
 
+import io.grpc.Context;
 import io.grpc.Status;
 import io.meshkit.api.RegistryException;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
@@ -7,12 +8,15 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.Route;
+import io.omnirelay.transport.http.Exchange;
 import io.omnirelay.transport.http.RequestHead;
+import io.omnirelay.transport.internal.call.AdmittedHandler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +58,25 @@ final class PlainRoutes {
 
     /** Runs the route's handler and sends its response. An exception becomes an RFC 9457 error response. */
     void serve(RestExchange restExchange, Route route) {
+        Exchange exchange = restExchange.exchange();
+        CompletableFuture<Boolean> encoded = new CompletableFuture<>();
+        if (!(route.handler() instanceof AdmittedHandler)) {
+            respond(restExchange, route, encoded);
+            return;
+        }
+        AdmittedHandler.Call call = new AdmittedHandler.Call(
+                exchange.client().slot(), encoded, CompletableFuture.allOf(encoded, exchange.ended()));
+        Context.CancellableContext context =
+                Context.ROOT.withValue(AdmittedHandler.CALL, call).withCancellation();
+        exchange.ended().thenRun(context::close);
+        try {
+            context.run(() -> respond(restExchange, route, encoded));
+        } finally {
+            encoded.complete(false);
+        }
+    }
+
+    private void respond(RestExchange restExchange, Route route, CompletableFuture<Boolean> encoded) {
         RequestHead head = restExchange.exchange().head();
         Map<String, String> requestHeaders = new HashMap<>();
         head.headers()
@@ -83,8 +106,11 @@ final class PlainRoutes {
             if (status.isOk() && !head.method().equals("POST")) {
                 body = Compression.apply(head.headers(), headers, body);
             }
-            // Count the response against the connection's memory budget until it has been sent.
-            restExchange.exchange().chargeAnswer(body.length);
+            encoded.complete(true);
+            if (!(route.handler() instanceof AdmittedHandler)) {
+                // Count the response against the connection's memory budget until it has been sent.
+                restExchange.exchange().chargeAnswer(body.length);
+            }
             restExchange.respond(status, response.status(), headers, body);
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             RegistryException error = Errors.of(e);

@@ -60,7 +60,8 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
         this.bodyEncoding = bodyEncoding;
         this.reply = reply;
         ConnectionInfo connection = exchange.head().connection();
-        Attributes.Builder builder = Attributes.newBuilder()
+        Attributes.Builder builder = exchange.client()
+                .newAttributes()
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, connection.remote())
                 .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, connection.local())
                 .set(NegotiatedTransport.KEY, negotiated);

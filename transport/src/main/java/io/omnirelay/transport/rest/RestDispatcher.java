@@ -19,6 +19,7 @@ import io.omnirelay.transport.http.Exchange;
 import io.omnirelay.transport.http.ExchangeHandler;
 import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.http.RequestHead;
+import io.omnirelay.transport.internal.call.AdmittedHandler;
 import io.omnirelay.transport.json.Suggestions;
 import java.time.Duration;
 import java.util.Collection;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class RestDispatcher implements ExchangeHandler {
     /** The method label in metrics for requests that match no RPC or route, which keeps the labels bounded. */
     private static final String UNKNOWN = "unknown";
+
+    /** Finding a similar path can take milliseconds of an I/O thread, and the caller needs no credential for it. */
+    private static final int SUGGESTIONS_PER_SECOND = 20;
 
     private static final String IDENTITY = "identity";
     private static final String BODY_MEDIA_TYPES = MediaTypes.JSON + ", " + MediaTypes.PROTOBUF;
@@ -53,6 +58,8 @@ public final class RestDispatcher implements ExchangeHandler {
     private final TransportEvents events;
     private final Executor executor;
     private final InFlight inFlight;
+    private final AtomicLong suggestionSecond = new AtomicLong();
+    private final AtomicLong suggestionCount = new AtomicLong();
 
     /** @deprecated use the constructor that takes a {@link Cors} policy; this one allows no cross-origin requests */
     @Deprecated
@@ -174,7 +181,9 @@ public final class RestDispatcher implements ExchangeHandler {
     private void serveRoute(Exchange exchange, Route route) {
         String method = exchange.head().method();
         if (route.methods().contains(method.equals("HEAD") ? "GET" : method)) {
-            if (!acquireInFlightSlot(exchange)) {
+            AdmittedHandler admitted = route.handler() instanceof AdmittedHandler handler ? handler : null;
+            boolean isHealthCheck = admitted != null && admitted.isHealthCheck();
+            if (!isHealthCheck && !acquireInFlightSlot(exchange)) {
                 return;
             }
             // Protect the request's memory from eviction while the route runs, until its response is submitted.
@@ -182,7 +191,7 @@ public final class RestDispatcher implements ExchangeHandler {
             exchange.answered().thenRun(exchange.requestMemory()::markWaitingForClient);
             RestExchange restExchange = newRestExchange(exchange, Encoding.RAW, route.path());
             try {
-                executor.execute(() -> routes.serve(restExchange, route));
+                (admitted == null ? executor : admitted.executor()).execute(() -> routes.serve(restExchange, route));
             } catch (RejectedExecutionException e) {
                 restExchange.fail(overloaded("The server is not accepting more requests"));
             }
@@ -318,11 +327,22 @@ public final class RestDispatcher implements ExchangeHandler {
         newRestExchange(exchange, Encoding.JSON, UNKNOWN).fail(problem, headers);
     }
 
-    private Problem notFound(String path) {
+    private String suggestPath(String path) {
+        long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+        if (suggestionSecond.getAndSet(second) != second) {
+            suggestionCount.set(0);
+        }
+        if (suggestionCount.incrementAndGet() > SUGGESTIONS_PER_SECOND) {
+            return "";
+        }
         Set<String> knownPaths = new TreeSet<>(router.templates());
         knownPaths.addAll(routes.paths());
+        return Suggestions.hint(path, knownPaths);
+    }
+
+    private Problem notFound(String path) {
         // Only a "Did you mean" hint is used below; the alternative would list all paths.
-        String hint = Suggestions.hint(path, knownPaths);
+        String hint = suggestPath(path);
         return Problem.of(
                 404,
                 ErrorCode.NOT_FOUND,

@@ -124,17 +124,40 @@ class HandshakeQueueTest {
     }
 
     @Test
-    void whileAllHandshakesStall_theirNumberGrowsLinearly() {
+    void whileAllHandshakesAreSlow_theirNumberGrowsLinearly() {
         List<Connection> remaining = new ArrayList<>(connect(1_000));
 
         for (int round = 0; round < 3 * HandshakeQueue.STALL_PERIODS_TO_GROW; round++) {
             List<Connection> started =
                     remaining.stream().filter(Connection::hasStarted).toList();
-            started.forEach(Connection::stall);
+            started.forEach(each -> {
+                each.stall();
+                each.handshake.trySuccess();
+            });
             remaining.removeAll(started);
         }
 
         assertThat(remaining).filteredOn(Connection::hasStarted).hasSizeBetween(3 * INITIAL_LIMIT, 4 * INITIAL_LIMIT);
+    }
+
+    @Test
+    void abandonedHandshakes_doNotHoldUpANewClient_untilASlowOneSucceeds() {
+        List<Connection> flood = connect(200);
+        for (int round = 0; round < HandshakeQueue.STALLED_LIMITS_MAX + 1; round++) {
+            flood.stream().filter(Connection::hasStarted).toList().forEach(Connection::stall);
+        }
+        Connection healthy = connect(1).get(0);
+
+        flood.stream()
+                .filter(Connection::hasStarted)
+                .toList()
+                .forEach(each -> each.pass(HandshakeQueue.ABANDONED_AFTER));
+        assertThat(healthy.hasStarted()).isTrue();
+
+        flood.get(0).handshake.trySuccess();
+        Connection last = connect(1).get(0);
+        healthy.handshake.trySuccess();
+        assertThat(last.hasStarted()).isFalse();
     }
 
     @ParameterizedTest

@@ -58,7 +58,9 @@ final class BridgeCall<Q, R> extends AbstractCall<Q, R> {
         this.stream = stream;
         this.requestHeaders = requestHeaders;
         ConnectionInfo connection = stream.connection();
-        Attributes.Builder builder = Attributes.newBuilder()
+        Attributes.Builder builder = stream.input()
+                .client()
+                .newAttributes()
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, connection.remote())
                 .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, connection.local())
                 .set(NegotiatedTransport.KEY, stream.negotiated());

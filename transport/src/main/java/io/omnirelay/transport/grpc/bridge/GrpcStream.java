@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.netty.buffer.Unpooled;
@@ -206,7 +207,9 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
     private void acquireInFlightSlot() {
         if (call == null
                 || call.isClosed()
-                || !call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+                || !call.getMethodDescriptor().getType().serverSendsOneMessage()
+                // A busy server must not look dead.
+                || HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
             return;
         }
         holdsInFlightSlot = bridge.inFlight().tryBegin(input().client().callsInFlight());

@@ -1,11 +1,15 @@
 package io.omnirelay.transport.internal.call;
 
+import io.grpc.Attributes;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 import io.omnirelay.transport.internal.call.SharedPool.Claim;
+import io.omnirelay.transport.internal.connections.ConnectionSlot;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks how much of the server's shared memory pools ({@link ClientPools}) one client connection uses, and how many of
@@ -29,19 +33,30 @@ public final class ClientConnection {
     private static final int HEADER_OVERHEAD_BYTES = 32;
 
     private final ClientPools pools;
+    private final @Nullable ConnectionSlot slot;
+    private final BooleanSupplier isAnonymous;
     private final AtomicLong requestBytes = new AtomicLong();
     private final AtomicLong streamBytes = new AtomicLong();
     private final AtomicLong callsInFlight = new AtomicLong();
 
     public ClientConnection(ClientPools pools) {
+        this(pools, null);
+    }
+
+    private ClientConnection(ClientPools pools, @Nullable ConnectionSlot slot) {
         this.pools = pools;
+        this.slot = slot;
+        this.isAnonymous = () -> slot != null && slot.isAnonymous();
+        if (slot != null) {
+            slot.trackOpenStreams(() -> streamBytes.get() > 0);
+        }
     }
 
     /** Returns the instance for a TCP or QUIC connection. Must be called on its event loop. */
     public static ClientConnection of(Channel connection, ClientPools pools) {
         Attribute<ClientConnection> attribute = connection.attr(KEY);
         if (attribute.get() == null) {
-            attribute.set(new ClientConnection(pools));
+            attribute.set(new ClientConnection(pools, ConnectionSlot.of(connection)));
         }
         return attribute.get();
     }
@@ -62,17 +77,27 @@ public final class ClientConnection {
     }
 
     public Claim claimRequest(Runnable onEvicted) {
-        return pools.requests().claim(requestBytes, SMALL_REQUEST_BYTES, onEvicted);
+        return pools.requests().claim(requestBytes, SMALL_REQUEST_BYTES, isAnonymous, onEvicted);
     }
 
     public Claim claimStream(Runnable onEvicted) {
         // The 0 means that no size is exempt: every stream counts against the pool.
-        return pools.streams().claim(streamBytes, 0, onEvicted);
+        return pools.streams().claim(streamBytes, 0, isAnonymous, onEvicted);
     }
 
     /** Returns a claim for output that the client has not read. */
     public Claim claimBacklog(Runnable onEvicted) {
-        return pools.streams().claim(streamBytes, SMALL_BACKLOG_BYTES, onEvicted);
+        return pools.streams().claim(streamBytes, SMALL_BACKLOG_BYTES, isAnonymous, onEvicted);
+    }
+
+    /** Returns the connection's place among the open ones, or null if it does not come from a listener. */
+    public @Nullable ConnectionSlot slot() {
+        return slot;
+    }
+
+    /** Starts the attributes of a call on this connection. */
+    public Attributes.Builder newAttributes() {
+        return slot == null ? Attributes.newBuilder() : Attributes.newBuilder().set(ConnectionSlot.KEY, slot);
     }
 
     /** Returns the counter of the connection's calls in flight. */

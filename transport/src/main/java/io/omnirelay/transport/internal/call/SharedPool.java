@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * A memory budget that all client connections share fairly, so that no client can exhaust the server's heap or starve
@@ -18,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>When the pool is seven eighths full, it evicts claims until it is three quarters full, starting with the
  * connections that hold the most. A claim's eviction weight is its size, and grows while the stream waits for its
  * client, so a client gains nothing by spreading stalled streams over many connections. If eviction does not free
- * enough, the last eighth is reserved for connections that hold little.
+ * enough, the last eighth is reserved for connections that hold little. Before all that, connections that have not
+ * authenticated lose their oldest claims until they hold a quarter of the pool.
  *
  * <p>Thread-safe. Only eviction takes a lock.
  */
@@ -83,7 +85,12 @@ public final class SharedPool {
      * @param onEvicted arranges for the memory to be freed and the claim to be closed; must not block
      */
     public Claim claim(AtomicLong connectionBytes, long exemptBytes, Runnable onEvicted) {
-        return new Claim(connectionBytes, exemptBytes, onEvicted);
+        return claim(connectionBytes, exemptBytes, () -> false, onEvicted);
+    }
+
+    /** @param isAnonymous returns true while the connection has not authenticated */
+    Claim claim(AtomicLong connectionBytes, long exemptBytes, BooleanSupplier isAnonymous, Runnable onEvicted) {
+        return new Claim(connectionBytes, exemptBytes, isAnonymous, onEvicted);
     }
 
     private boolean needsEviction() {
@@ -97,6 +104,7 @@ public final class SharedPool {
                 return;
             }
             long target = capacity - capacity / 4;
+            evictAnonymous(target, victims);
             for (Candidate candidate : candidates()) {
                 if (used.get() <= target || candidate.weight() <= protectedWeight) {
                     break;
@@ -110,6 +118,25 @@ public final class SharedPool {
             }
         }
         victims.forEach(victim -> victim.onEvicted.run());
+    }
+
+    /** Spares the newest claims, among which are health checks and the first call of each new client. */
+    private void evictAnonymous(long target, List<Claim> victims) {
+        long now = System.nanoTime();
+        List<Claim> anonymous = claims.stream()
+                .filter(claim -> claim.isAnonymous.getAsBoolean() && claim.weight(now) > 0)
+                .sorted(Comparator.comparingLong(claim -> claim.createdNanos - now))
+                .toList();
+        long bytes = anonymous.stream().mapToLong(claim -> claim.amount.get()).sum();
+        for (Claim claim : anonymous) {
+            if (used.get() <= target || bytes <= capacity / 4) {
+                return;
+            }
+            bytes -= claim.amount.get();
+            if (!claim.isOnlyClaim() && claim.markEvicted()) {
+                victims.add(claim);
+            }
+        }
     }
 
     private record Candidate(Claim claim, long weight) {}
@@ -142,6 +169,8 @@ public final class SharedPool {
     public final class Claim {
         private final AtomicLong connectionBytes;
         private final long exemptBytes;
+        private final BooleanSupplier isAnonymous;
+        private final long createdNanos = System.nanoTime();
         private final Runnable onEvicted;
         private final AtomicLong amount = new AtomicLong();
         private final AtomicLong evictedBytes = new AtomicLong();
@@ -152,7 +181,8 @@ public final class SharedPool {
         private volatile boolean waitingForClient;
         private volatile long waitingSinceNanos;
 
-        private Claim(AtomicLong connectionBytes, long exemptBytes, Runnable onEvicted) {
+        private Claim(AtomicLong connectionBytes, long exemptBytes, BooleanSupplier isAnonymous, Runnable onEvicted) {
+            this.isAnonymous = isAnonymous;
             this.connectionBytes = connectionBytes;
             this.exemptBytes = exemptBytes;
             this.onEvicted = onEvicted;

@@ -19,6 +19,18 @@ class SharedPoolTest {
     }
 
     @Test
+    void manyAnonymousConnections_doNotDisplaceAnAuthenticatedOne() {
+        claim(greedy).tryAdd(3_000);
+
+        for (int i = 0; i < 200; i++) {
+            assertThat(pool.claim(new AtomicLong(), 0, () -> true, () -> {}).tryAdd(50))
+                    .isTrue();
+        }
+
+        assertThat(evicted).isEmpty();
+    }
+
+    @Test
     void fullPool_evictsFromTheLargestHolder_evenIfItsClaimsAreSmaller() {
         for (int i = 0; i < 70; i++) {
             assertThat(claim(greedy).tryAdd(100)).isTrue();
