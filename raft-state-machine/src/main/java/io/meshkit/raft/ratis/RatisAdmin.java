@@ -11,6 +11,7 @@ import io.meshkit.raft.health.RaftView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +27,7 @@ import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -89,13 +91,21 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
         // The last argument is the minimum number of entries since the previous snapshot.
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 clientId, self(), groupId(), callIds.incrementAndGet(), SNAPSHOT_TIMEOUT.toMillis(), 1);
-        return invokeAsync(() -> server.snapshotManagementAsync(request)).handle((reply, failure) -> {
-            Throwable cause = failureCause(reply, failure);
-            if (cause != null) {
-                throw new CompletionException(ReplicaErrors.internal("the snapshot could not be taken", cause, false));
-            }
-            return null;
-        });
+        long startNanos = System.nanoTime();
+        return invokeAsync(() -> server.snapshotManagementAsync(request))
+                .handle((reply, failure) -> Optional.ofNullable(failureCause(reply, failure)))
+                .thenCompose(cause -> {
+                    if (cause.isEmpty()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    // Ratis never cancels the timer of a finished request, and it fails whichever one is pending then.
+                    boolean isEarlierTimer = cause.get() instanceof TimeoutIOException
+                            && System.nanoTime() - startNanos < SNAPSHOT_TIMEOUT.toNanos() / 2;
+                    return isEarlierTimer
+                            ? createSnapshot()
+                            : CompletableFuture.failedFuture(
+                                    ReplicaErrors.internal("the snapshot could not be taken", cause.get(), false));
+                });
     }
 
     @Override
