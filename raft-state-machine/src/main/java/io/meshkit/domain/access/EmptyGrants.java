@@ -3,15 +3,14 @@ package io.meshkit.domain.access;
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 
 import io.meshkit.api.NameSuggester;
-import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Binding;
-import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ErrorDetail;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +67,8 @@ final class EmptyGrants {
     }
 
     private static List<String> clusterIds(StoreView view) {
-        return ClusterKind.CLUSTER.all(view).stream().map(Cluster::getId).toList();
+        List<String> ids = new ArrayList<>();
+        CLUSTER.forEach(view, cluster -> ids.add(cluster.getId()));
+        return ids;
     }
 }

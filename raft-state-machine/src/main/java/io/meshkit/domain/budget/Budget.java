@@ -21,7 +21,7 @@ import io.meshkit.v1.ErrorDetail;
  * <p>All members must compute the same result, so the limits and charges must not change. They apply once the cluster's
  * feature level (its version gate) is 4 or higher. Not thread-safe.
  */
-public final class Budget {
+public final class Budget implements MeteredView.Meter {
     /** The limit on bytes read. The most expensive command, which creates a shard rebalance plan, stays below it. */
     public static final long READ_BYTES_MAX = 64 << 20;
 
@@ -97,13 +97,16 @@ public final class Budget {
         return this != NONE;
     }
 
-    void chargeRead(long bytes) {
+    @Override
+    public void chargeRead(long bytes) {
         readBytes += bytes;
         enforceLimit(readBytes, READ_BYTES_MAX, "the mutation reads more than %d bytes of records");
     }
 
-    void chargeValues(long count) {
-        valueCount += count;
+    /** Charges the JSON values even if the handler does not parse them, because the receiver of the response will. */
+    @Override
+    public void chargeDocument(byte[] row) {
+        valueCount += EncodedDocuments.countValues(row);
         enforceLimit(
                 valueCount, VALUES_MAX, "the config documents that the mutation reads have more than %d values in all");
     }

@@ -1,6 +1,5 @@
 package io.meshkit.domain.budget;
 
-import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
@@ -9,11 +8,17 @@ import io.meshkit.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store view that charges every row that a command's handler reads to the command's {@link Budget}, the limit on how
- * much work one command may cause. For a config document, the number of JSON values is charged too, even if the handler
- * does not parse them, because the receiver of the response will.
+ * A store view that charges every row that is read, for example to a command's {@link Budget}.
  */
-record MeteredView(StoreView view, Budget budget) implements StoreView {
+public record MeteredView(StoreView view, Meter budget) implements StoreView {
+    /** Receives the charges, and throws to stop the reader. */
+    public interface Meter {
+        void chargeRead(long bytes);
+
+        /** Called in addition for the row of a config document. */
+        default void chargeDocument(byte[] row) {}
+    }
+
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         budget.chargeRead(Budget.ROW_BYTES);
@@ -34,7 +39,7 @@ record MeteredView(StoreView view, Budget budget) implements StoreView {
     private byte[] chargeRow(byte[] row, boolean isConfig) {
         budget.chargeRead(row.length);
         if (isConfig) {
-            budget.chargeValues(EncodedDocuments.countValues(row));
+            budget.chargeDocument(row);
         }
         return row;
     }

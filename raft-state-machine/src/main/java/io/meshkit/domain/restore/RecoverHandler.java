@@ -26,7 +26,6 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.ErrorDetail;
-import io.meshkit.v1.Leadership;
 import io.meshkit.v1.RecoverBegin;
 import io.meshkit.v1.RecoverLoad;
 import io.meshkit.v1.RecoverRequest;
@@ -37,6 +36,7 @@ import io.meshkit.v1.Replication;
 import io.meshkit.v1.Shard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,23 +167,22 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
     }
 
     private static void removeLeadersAndWorkers(CommandContext context, boolean skipWait) {
-        List<RegistryRecord> holders = new ArrayList<>();
-        for (Leadership leadership : LeadershipKind.LEADERSHIP.all(context.view())) {
-            holders.add(LeadershipKind.LEADERSHIP.wrap(leadership));
-        }
-        WorkerKind.WORKER.all(context.view()).forEach(worker -> holders.add(WorkerKind.WORKER.wrap(worker)));
+
         // Old leaders and workers may still believe that they hold leases, so block new leases until those expire.
-        long untilMs = context.timeMs() + LEASE_WAIT_MS_MIN;
-        for (RegistryRecord holder : holders) {
-            untilMs = Math.max(untilMs, FormerHolders.pauseForLeases(context, holder, context.timeMs()));
+        long[] untilMs = {context.timeMs() + LEASE_WAIT_MS_MIN};
+        Consumer<RegistryRecord> endLeases = holder -> {
+            untilMs[0] = Math.max(untilMs[0], FormerHolders.pauseForLeases(context, holder, context.timeMs()));
             RecordRef<Message> ref = RecordKinds.refOf(holder);
             // Run the kind's deletion hook, which ends the record's leases.
             ref.kind().onChange(context, ref, RecordKinds.unwrap(holder), null);
-        }
+        };
+        LeadershipKind.LEADERSHIP.forEach(
+                context.view(), leadership -> endLeases.accept(LeadershipKind.LEADERSHIP.wrap(leadership)));
+        WorkerKind.WORKER.forEach(context.view(), worker -> endLeases.accept(WorkerKind.WORKER.wrap(worker)));
         // Delete the records in bulk, because an audit entry that lists each one could be too large to read.
         context.restoration().clear(LeadershipKind.LEADERSHIP, List.of());
         context.restoration().clear(WorkerKind.WORKER, List.of());
-        LeasePauses.extend(context, LeasePauses.ALL, untilMs);
+        LeasePauses.extend(context, LeasePauses.ALL, untilMs[0]);
         if (skipWait) {
             LeasePauses.clear(context);
         }

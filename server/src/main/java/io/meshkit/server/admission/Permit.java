@@ -30,6 +30,9 @@ public final class Permit implements AutoCloseable {
     /** The amounts charged to this call, indexed by {@link Pool#slot}. */
     private final long[] chargedAmounts = new long[Pool.SLOTS];
 
+    /** Selects the queue, which changes if the call reads more than is usual for its kind. */
+    private CallKind readKind;
+
     private long stateBytes;
     private TurnQueue.@Nullable Turn turn;
     private boolean closed;
@@ -39,6 +42,7 @@ public final class Permit implements AutoCloseable {
         this.account = account;
         this.method = method;
         this.kind = kind;
+        this.readKind = kind;
         this.isAdministrator = isAdministrator;
     }
 
@@ -98,13 +102,32 @@ public final class Permit implements AutoCloseable {
 
     private @Nullable TurnQueue queue() {
         // A call that is normally small queues like a list if this caller recently got a large response from the RPC.
-        return switch (kind) {
+        return switch (readKind) {
             case LIST -> admission.listQueue;
             case SCAN -> admission.scanQueue;
             case METRICS -> admission.metricsQueue;
             case SMALL -> account.hadLargeResponse(method, admission.nanoTime.getAsLong()) ? admission.listQueue : null;
             case HEALTH, KEEP_ALIVE, ADMINISTRATION, WATCH, XDS_STREAM, PROBE_STREAM -> null;
         };
+    }
+
+    /** Moves the call's next turn from one queue to another. Returns false if it is not in the first. */
+    synchronized boolean requeue(CallKind from, CallKind to) {
+        if (readKind != from) {
+            return false;
+        }
+        readKind = to;
+        recordLargeResponse();
+        return true;
+    }
+
+    synchronized boolean delaysOthers() {
+        TurnQueue queue = queue();
+        return queue != null && queue.waiting() > 0;
+    }
+
+    synchronized boolean isClosed() {
+        return closed;
     }
 
     synchronized void releaseTurn() {

@@ -132,7 +132,7 @@ public record ServiceStatuses(
                     .setPeers(resolution.instances().size() - stoppedCount)
                     .setStopped(stoppedCount)
                     .addAllDown(downEndpoints.toList())
-                    .setEndpoints(resolution.serving().size())
+                    .setEndpoints(resolution.advertised().serving().size())
                     .setClients(subscribers.getOrDefault(name, 0))
                     .addAllFindings(holdFindings(resolution, leases))
                     .addAllFindings(ServiceFindings.diagnose(resolution));

@@ -13,6 +13,7 @@ import io.meshkit.domain.query.QueryResult;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.ReadAuthorizer;
+import io.meshkit.server.admission.MeteredRead;
 import io.meshkit.server.admission.Permit;
 import io.meshkit.server.rpc.leader.ReadBarrier;
 import io.meshkit.server.rpc.waiting.Deadline;
@@ -95,8 +96,9 @@ public final class Reads {
             ReadAttempt attempt = readAtLevel(
                     fields.optionsOf(request),
                     deadline,
-                    (view, info) -> execute(rule, fields, request, principal, view, info));
-            // A null response means that the query needs a later revision.
+                    (view, info) ->
+                            execute(rule, fields, request, principal, MeteredRead.of(view, deadline::passed), info));
+            // A null response means that the query needs a later revision, or a turn in another queue.
             if (attempt.response() != null) {
                 return attempt.response();
             }
@@ -164,6 +166,8 @@ public final class Reads {
                     0);
         } catch (RevisionNotAppliedException e) {
             return new ReadAttempt(null, e.revision);
+        } catch (MeteredRead.RequeuedException e) {
+            return new ReadAttempt(null, 0);
         }
     }
 

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import com.google.common.collect.Lists;
 import io.meshkit.process.Commands;
 import io.meshkit.server.Dig;
+import io.meshkit.server.admission.RouteRule;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestPorts;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.server.wiring.RouteTable;
 import io.meshkit.server.xds.AdsClient;
 import io.meshkit.testing.Await;
 import java.io.IOException;
@@ -91,7 +93,8 @@ class FullRegistryIT {
         }
         step("routes, xDS, DNS and the agent", this::readEverythingElse);
         step("delete", hoard::delete);
-        assertThat(liveHeapBytes()).isLessThan(heapBytes + HEAP_GROWTH_MAX);
+        Await.every(5_000).untilAsserted(() -> assertThat(liveHeapBytes()).isLessThan(heapBytes + HEAP_GROWTH_MAX));
+        System.out.printf("in the end, the live heap has %d MiB%n", liveHeapBytes() / MIB);
     }
 
     private interface Step {
@@ -128,7 +131,11 @@ class FullRegistryIT {
     }
 
     private void readEverythingElse() throws Exception {
-        // ROUTES
+        for (RouteRule route : RouteTable.all()) {
+            assertThat(rest.call(node.token, route.method(), route.path(), "").statusCode())
+                    .as(route.path())
+                    .isNotEqualTo(500);
+        }
         for (String service : List.of("large", "small")) {
             try (AdsClient xds = new AdsClient(quorum.channel(NODE), node.token, false)) {
                 xds.want("cluster").want("endpoints", service);

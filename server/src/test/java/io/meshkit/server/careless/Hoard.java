@@ -54,6 +54,10 @@ final class Hoard {
     private static final List<Kind> KINDS = List.of(
             new Kind(
                     10_000,
+                    "PutRebalancePolicy rebalance_policy {namespace: 'p-#' mode: REBALANCE_MODE_APPROVAL}",
+                    "DeleteRebalancePolicy namespace: 'p-#'"),
+            new Kind(
+                    10_000,
                     "CreateCluster" + TICKET + "cluster {id: '#' region: 'r' owners: 'o'}",
                     "DeleteCluster" + TICKET + "id: '#'"),
             new Kind(
@@ -62,17 +66,13 @@ final class Hoard {
                     "DeregisterPeer id: '#'"),
             new Kind(
                     10_000,
-                    "RegisterWorker lease_ttl {seconds: 86400} worker {namespace: 'w-@' node_id: '#'}",
-                    "RemoveWorker namespace: 'w-@' node_id: '#'"),
+                    "RegisterWorker lease_ttl {seconds: 86400} worker {namespace: 'p-large' node_id: '#'}",
+                    "RemoveWorker namespace: 'p-large' node_id: '#'"),
             new Kind(
                     100_000,
                     "UpsertShard shard {namespace: '@' shard_id: '#'}",
                     "DeleteShard namespace: '@' shard_id: '#'"),
             new Kind(10_000, "PutConfig name: '#' text {content: 'x'}", "DeleteConfig name: '#'"),
-            new Kind(
-                    10_000,
-                    "PutRebalancePolicy rebalance_policy {namespace: 'p-#' mode: REBALANCE_MODE_APPROVAL}",
-                    "DeleteRebalancePolicy namespace: 'p-#'"),
             new Kind(
                     10_000,
                     "Campaign scope: '#' candidate_id: 'c' ttl {seconds: 86400}",

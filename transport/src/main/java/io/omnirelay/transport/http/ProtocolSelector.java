@@ -71,6 +71,12 @@ final class ProtocolSelector extends ApplicationProtocolNegotiationHandler {
         }
     }
 
+    /** Netty would log a stack trace, so anyone who can open connections could fill the log. */
+    @Override
+    protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {
+        var unused = ctx.close();
+    }
+
     private void configureHttp1(Channel channel, ConnectionInfo info) {
         // The gate holds back pipelined requests and enforces timeouts. The first handler starts its header timeout.
         Http1Gate gate = new Http1Gate(limits);
