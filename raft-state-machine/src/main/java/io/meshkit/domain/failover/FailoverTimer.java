@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 
 /**
  * Times the failover of one cluster, and checks that its target really was in contact with the registry meanwhile. A
- * target can also look healthy because its leases are longer, or because its peers were the first to reconnect. Only
- * the peers of these two clusters count. Not thread-safe.
+ * target can also look healthy because its leases are longer, or because its peers were the first to reconnect.
+ * Not thread-safe.
  */
 final class FailoverTimer {
     /** Identifies the promotion of the cluster to which this timer belongs. */

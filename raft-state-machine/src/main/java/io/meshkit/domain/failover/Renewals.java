@@ -15,7 +15,7 @@ public interface Renewals {
      *
      * @param wasRenewed false if its holder has never sent a keep-alive
      * @param isOverdue true if its TTL has passed, even though the mass-expiry guard may keep the peer alive
-     * @param heardAtMs the time of the last keep-alive or of the registration
+     * @param heardAtMs the last time at which the peer is known to have been able to reach the registry
      * @param recentGapMs the longest gap between keep-alives in the last {@link FailoverMonitor#STABLE_MS_MIN}, or else
      *     the last gap. It is infinite for a lease that is newer than that.
      */

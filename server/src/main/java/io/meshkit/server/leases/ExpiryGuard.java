@@ -84,6 +84,7 @@ final class ExpiryGuard {
         if (isBounded()) {
             unlimited.reset();
             silence.update(nowNanos);
+            recovery.update();
             return List.of(silence, recovery);
         }
         unlimited.update();
@@ -129,13 +130,14 @@ final class ExpiryGuard {
     void recordKeepAlive(HeldLease lease) {
         long nowNanos = clock.nanos();
         lease.released = false;
-        lease.recoveryWindow = null;
+        recovery.recordKeepAlive(lease);
         lease.keepAlives.recordKeepAlive(nowNanos);
         silence.recordContact(nowNanos);
     }
 
-    Renewals.History renewals(HeldLease lease, boolean isOverdue) {
-        return isBounded() ? lease.keepAlives.forFailover(isOverdue, clock.nanos()) : Renewals.History.UNKNOWN;
+    Renewals.History renewals(long leaseId) {
+        HeldLease lease = table.get(leaseId);
+        return lease != null && isBounded() ? silence.renewals(lease, clock.nanos()) : Renewals.History.UNKNOWN;
     }
 
     /** Records that a due lease was renewed after all. */

@@ -38,9 +38,6 @@ final class HeldLease {
     /** True if an operator has released the lease from the mass-expiry guard since its last keep-alive. */
     boolean released;
 
-    /** The time to reconnect that the holder has been given since its last keep-alive. */
-    RecoveryHold.@Nullable Window recoveryWindow;
-
     final KeepAliveHistory keepAlives;
 
     HeldLease(LeaseRow row, KeepAliveHistory keepAlives, long nowNanos, long remainingNanos) {

@@ -1,6 +1,5 @@
 package io.meshkit.server.leases;
 
-import io.meshkit.domain.failover.Renewals;
 import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
@@ -97,11 +96,6 @@ final class HeldLeases {
                 guard.status(),
                 settings.get().expiriesMax(table.peerLeaseCount()),
                 guard.holdMaxMs());
-    }
-
-    Renewals.History renewals(long id) {
-        HeldLease lease = table.get(id);
-        return lease == null ? Renewals.History.UNKNOWN : guard.renewals(lease, lease.isOverdue(clock.now()));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.meshkit.server.leases;
 
-import io.meshkit.domain.failover.FailoverMonitor;
 import io.meshkit.domain.failover.Renewals;
 import io.meshkit.v1.LeaseRow;
 import java.util.concurrent.TimeUnit;
@@ -14,11 +13,10 @@ final class KeepAliveHistory {
     private static final long LATE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
     private final long ttlNanos;
+    private final RecentGaps gaps = new RecentGaps();
     private long intervalNanos;
     private long heardAtNanos;
-    private long longestGapNanos = Long.MAX_VALUE;
-    private long gapEndNanos;
-    private long lastGapNanos;
+
     private boolean wasHeard;
     private boolean wasRenewed;
 
@@ -26,7 +24,7 @@ final class KeepAliveHistory {
         ttlNanos = TimeUnit.MILLISECONDS.toNanos(row.getTtlMs());
         intervalNanos = ttlNanos / 3;
         heardAtNanos = nowNanos;
-        gapEndNanos = nowNanos;
+        gaps.record(RecentGaps.UNKNOWN, nowNanos);
     }
 
     /** Starts the history of a lease that has just been granted. */
@@ -48,11 +46,7 @@ final class KeepAliveHistory {
 
     void recordKeepAlive(long nowNanos) {
         long gapNanos = nowNanos - heardAtNanos;
-        lastGapNanos = gapNanos;
-        if (!wasHeard || gapNanos >= recentGapNanos(nowNanos)) {
-            longestGapNanos = wasHeard ? gapNanos : Long.MAX_VALUE;
-            gapEndNanos = nowNanos;
-        }
+        gaps.record(wasHeard ? gapNanos : RecentGaps.UNKNOWN, nowNanos);
         if (wasHeard && gapNanos < ttlNanos) {
             // The estimate falls slowly, because a retry can follow a keep-alive at once.
             intervalNanos = Math.max(gapNanos, intervalNanos / 4 * 3);
@@ -83,17 +77,19 @@ final class KeepAliveHistory {
         return Math.clamp(intervalNanos / 2 * 3, Math.min(LATE_NANOS_MIN, ttlNanos / 2), ttlNanos);
     }
 
-    private long recentGapNanos(long nowNanos) {
-        return nowNanos - gapEndNanos < TimeUnit.MILLISECONDS.toNanos(FailoverMonitor.STABLE_MS_MIN)
-                ? longestGapNanos
-                : lastGapNanos;
-    }
-
-    Renewals.History forFailover(boolean isOverdue, long nowNanos) {
-        return new Renewals.History(
-                wasRenewed,
-                isOverdue,
-                wasHeard ? TimeUnit.NANOSECONDS.toMillis(heardAtNanos) : Long.MIN_VALUE,
-                TimeUnit.NANOSECONDS.toMillis(recentGapNanos(nowNanos)));
+    /**
+     * While the holder has missed no keep-alive, those of all holders stand in for its own, which may be rare.
+     *
+     * @param contactAtNanos the time of the last keep-alive of any holder
+     * @param contactGaps the gaps between the keep-alives of all holders
+     */
+    Renewals.History forFailover(boolean isOverdue, long contactAtNanos, RecentGaps contactGaps, long nowNanos) {
+        long gapNanos = gaps.longestNanos(nowNanos);
+        long heardAtMs = wasHeard ? TimeUnit.NANOSECONDS.toMillis(heardAtNanos) : Long.MIN_VALUE;
+        if (isOnTime(nowNanos) && gapNanos <= ttlNanos / 2) {
+            gapNanos = contactGaps.longestNanos(nowNanos);
+            heardAtMs = TimeUnit.NANOSECONDS.toMillis(contactAtNanos);
+        }
+        return new Renewals.History(wasRenewed, isOverdue, heardAtMs, TimeUnit.NANOSECONDS.toMillis(gapNanos));
     }
 }

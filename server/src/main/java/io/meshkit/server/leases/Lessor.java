@@ -267,7 +267,7 @@ public final class Lessor implements ApplyListener {
 
     /** Returns what this leader knows about the keep-alives of the peer. */
     public synchronized Renewals.History renewals(Peer peer) {
-        return trackedLeases.renewals(peer.getLease().getId());
+        return guard.renewals(peer.getLease().getId());
     }
 
     /** Returns statistics of the leases that this leader tracks. */

@@ -1,5 +1,7 @@
 package io.meshkit.server.leases;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -16,12 +18,15 @@ final class RecoveryHold implements Hold {
 
     private final Supplier<LeaseSettings> settings;
     private final LeaseClock clock;
+    /** By lease id, because a long pause also ends the leader's term, after which it loads the leases again. */
+    private final Map<Long, Window> windowsByLease = new HashMap<>();
+
     private @Nullable Window window;
     private String reason = "";
     private long recoveredAtNanos;
 
     /** The time to reconnect after one outage. It runs by the {@link LeaseClock}, which later pauses do not advance. */
-    static final class Window {
+    private static final class Window {
         private long startNanos;
     }
 
@@ -31,6 +36,7 @@ final class RecoveryHold implements Hold {
     }
 
     void start(String outage, long nowNanos) {
+        update();
         if (window == null || nowNanos - recoveredAtNanos >= SAME_OUTAGE_NANOS) {
             window = new Window();
         }
@@ -39,19 +45,27 @@ final class RecoveryHold implements Hold {
         reason = outage + ", and peers get time to reconnect";
     }
 
+    void update() {
+        if (window != null && !isOpen(window)) {
+            release();
+        }
+    }
+
+    void recordKeepAlive(HeldLease lease) {
+        windowsByLease.remove(lease.id());
+    }
+
     void release() {
         window = null;
+        windowsByLease.clear();
     }
 
     @Override
     public boolean covers(HeldLease lease, long nowNanos) {
-        if (window == null || !isOpen(window) || lease.keepAlives.wasHeardAfter(recoveredAtNanos)) {
-            return false;
-        }
-        if (lease.recoveryWindow == null) {
-            lease.recoveryWindow = window;
-        }
-        return isOpen(lease.recoveryWindow);
+        Window current = window;
+        return current != null
+                && !lease.keepAlives.wasHeardAfter(recoveredAtNanos)
+                && isOpen(windowsByLease.computeIfAbsent(lease.id(), id -> current));
     }
 
     private boolean isOpen(Window candidate) {

@@ -1,5 +1,6 @@
 package io.meshkit.server.leases;
 
+import io.meshkit.domain.failover.Renewals;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class SilenceHold implements Hold {
     private final LeaseClock clock;
     private final Supplier<Map<String, String>> rolesByPeer;
 
+    private final RecentGaps contactGaps = new RecentGaps();
     private State state = State.CONNECTED;
     private long contactAtNanos;
     private long surveyedAtNanos;
@@ -64,6 +66,7 @@ final class SilenceHold implements Hold {
 
     /** Records a keep-alive or the grant of a lease of any kind. */
     void recordContact(long nowNanos) {
+        contactGaps.record(nowNanos - contactAtNanos, nowNanos);
         contactAtNanos = nowNanos;
         if (state == State.SILENT) {
             state = State.RETURNING;
@@ -71,6 +74,10 @@ final class SilenceHold implements Hold {
         } else if (state == State.RELEASED) {
             end();
         }
+    }
+
+    Renewals.History renewals(HeldLease lease, long nowNanos) {
+        return lease.keepAlives.forFailover(lease.isOverdue(clock.now()), contactAtNanos, contactGaps, nowNanos);
     }
 
     void update(long nowNanos) {

@@ -170,7 +170,8 @@ class ExpiryGuardTest {
 
         for (int i = 0; i < 2; i++) {
             mesh.pause(6);
-            mesh.pass(16);
+            mesh.reelect();
+            mesh.pass(18);
         }
 
         assertCallsGoTo("web.west");
@@ -200,6 +201,17 @@ class ExpiryGuardTest {
         mesh.pass(11);
 
         assertThat(mesh.statuses("db")).containsOnly(PEER_STATUS_SUSPECT);
+    }
+
+    @Test
+    void standbyWithLongLeases_takesOverOnTime_whileAnyoneRenewsOften() {
+        mesh.start("other", "", 1, 10);
+        startWeb(1, 10, 300);
+
+        mesh.silence("web.east");
+        mesh.pass(16);
+
+        assertThat(mesh.isActive("west")).isTrue();
     }
 
     @Test

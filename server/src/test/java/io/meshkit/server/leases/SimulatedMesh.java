@@ -86,6 +86,12 @@ public final class SimulatedMesh implements AutoCloseable {
         lessor().tick();
     }
 
+    /** Starts a new term with the same leader, as a single node does after a long pause. */
+    void reelect() {
+        leader.believedTerm = ++log.term;
+        lessor().tick();
+    }
+
     void pause(int seconds) {
         log.nanos += TimeUnit.SECONDS.toNanos(seconds);
         monitor.reset();
