@@ -19,7 +19,7 @@ public enum Check {
     RESTORE("Until a restore has finished, the registry refuses all other calls."),
     ACCESS("Somebody must be able to administer the registry."),
     ISOLATION("A limited credential must not get the traffic, the shards or the locks of other teams."),
-    CAPACITY("When a kind of record or a principal has reached its limit, new records are refused."),
+    CAPACITY("When a kind of record or a principal has reached its limit, writes are refused."),
     LEFT_PEERS("Peers that have left count towards the limit on peers until they are removed."),
     CLOCK("Certificates, tokens and the times in the audit history depend on the members' clocks."),
     CLOCK_SYNC("A clock that is not synchronized drifts away from the others."),

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The owner of each record, and the total size of each owner's records. A record belongs to the principal that created
- * it or last made it larger. Its {@code updatedBy} cannot serve for that, because the expiry of a lease overwrites it.
+ * it or last enlarged it. Its {@code updatedBy} cannot serve for that, because the expiry of a lease overwrites it.
  */
 public final class RecordAccounts {
     /** The kinds that a principal can create in large numbers without being an administrator. */
@@ -41,6 +41,9 @@ public final class RecordAccounts {
 
     /** Sizes are rounded up to a multiple of this, so that most updates need no row of this class. */
     private static final int UNIT_BYTES = 256;
+
+    /** Adding less, such as an operator's label, does not make the writer pay for the whole record. */
+    private static final int TAKEOVER_BYTES = 1 << 10;
 
     /** One step of a recount reads about this much. */
     private static final int STEP_BYTES = 1 << 20;
@@ -70,26 +73,39 @@ public final class RecordAccounts {
         RecordChange change = stored.change();
         long bytes = size(change.getAfter(), stored.after());
         long growth = bytes - size(change.getBefore(), stored.before());
-        if (growth == 0 || !KINDS.contains(change.getKind())) {
+        boolean hasVersions = change.getAfter().hasConfig();
+        if ((growth == 0 && !hasVersions) || !KINDS.contains(change.getKind())) {
             return 0;
         }
         byte[] key = ownerKey(change);
         Charge previous = change.hasBefore() ? read(overlay, key) : null;
+        if (previous != null && hasVersions) {
+            // Large versions remain after the document has shrunk, and are dropped one by one.
+            bytes = Math.max(bytes, previous.bytes() - previous.bytes() / DomainLimits.CONFIG_VERSIONS_KEPT);
+            growth = bytes - previous.bytes();
+            if (growth == 0) {
+                return 0;
+            }
+        }
         if (previous != null) {
             addToTotal(previous.owner(), -previous.bytes());
             overlay.delete(Tables.META, key);
         }
         if (change.hasAfter()) {
             String writer = writerOf(change.getAfter());
-            boolean takesOver = mayChangeOwner && growth > 0 && !Caller.isReserved(writer);
+            boolean takesOver = mayChangeOwner && growth > TAKEOVER_BYTES && !Caller.isReserved(writer);
             put(key, previous == null || takesOver ? writer : previous.owner(), bytes);
         }
         return growth;
     }
 
-    /** A config document also pays for its earlier versions, which outlast the journal. */
+    /**
+     * A config document also pays for its earlier versions, which outlast the journal. An election pays once for each
+     * candidate, whose resignation writes the whole record to the journal and cannot be refused.
+     */
     private static long size(RegistryRecord record, byte @Nullable [] row) {
-        long copies = Math.clamp(record.getConfig().getMeta().getVersion(), 1, DomainLimits.CONFIG_VERSIONS_KEPT);
+        long copies = Math.clamp(record.getConfig().getMeta().getVersion(), 1, DomainLimits.CONFIG_VERSIONS_KEPT)
+                + record.getLeadership().getCandidatesCount();
         return row == null ? 0 : copies * Math.ceilDiv(row.length, UNIT_BYTES) * UNIT_BYTES;
     }
 

@@ -11,6 +11,7 @@ import io.meshkit.domain.kernel.Requests;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RecordChange;
@@ -42,6 +43,9 @@ public final class StorageCharges {
             "RenewCertificate");
 
     private static final int MARGIN_PERCENT = 10;
+
+    /** A drain, a claim or a new lease adds less than this to a record. */
+    private static final int STATE_CHANGE_BYTES = 128;
 
     /** A retry's entry can be a few bytes larger. */
     private static final long RETRY_SLACK_MS = 1_000;
@@ -83,6 +87,10 @@ public final class StorageCharges {
             return null;
         }
         long entryBytes = ENTRY_BYTES + context.options().getSerializedSize() + context.changedBytes();
+        if (context.command() instanceof CampaignRequest) {
+            // Pays in advance for the resignations.
+            entryBytes += Math.max(0, growth);
+        }
         long journalUsage = journal.add(overlay, context.principal(), entryBytes);
         if (isRelease) {
             return null;
@@ -131,9 +139,7 @@ public final class StorageCharges {
 
     private @Nullable ErrorDetail checkRecords() {
         long total = records.total(context.principal());
-        // A config document that shrinks can still cost more, because it has one more version.
-        if (total <= limits.recordBytesMax()
-                || changes.stream().allMatch(change -> length(change.after()) < length(change.before()))) {
+        if (total <= limits.recordBytesMax() || changes.stream().noneMatch(StorageCharges::enlarges)) {
             return null;
         }
         return Errors.of(
@@ -141,6 +147,13 @@ public final class StorageCharges {
                 "the records of " + context.principal() + " would take " + total + " bytes, and the limit is "
                         + limits.recordBytesMax(),
                 "delete or shrink some of them, or have an administrator raise limits.principal-record-bytes-max");
+    }
+
+    /** A config document of the same size still adds a version. */
+    private static boolean enlarges(StoredChange stored) {
+        long addedBytes = length(stored.after()) - length(stored.before());
+        return stored.before() == null
+                || addedBytes >= (stored.change().getAfter().hasConfig() ? 0 : STATE_CHANGE_BYTES);
     }
 
     private @Nullable ErrorDetail checkJournal(long usage, long entryBytes, long bytesMax) {

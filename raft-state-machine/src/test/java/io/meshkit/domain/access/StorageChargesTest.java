@@ -17,6 +17,7 @@ import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.domain.usage.UsageReport;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.ChargeRecordsRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetCapacityResponse;
@@ -151,6 +152,7 @@ class StorageChargesTest {
 
         settle("s", LeaseStep.Kind.EXPIRE);
         ok(PAY, peer("s", 9));
+        ok(PAY, Teams.request("LabelPeer id: 's' set {key: 'k' value: '" + "v".repeat(256) + "'}"));
         assertThat(recordBytes()).containsKey("shop").doesNotContainKeys("pay", "system:test");
 
         ok(PAY, peer("s", 10));
@@ -166,6 +168,8 @@ class StorageChargesTest {
                         .getCode())
                 .isEqualTo("LIMIT_EXCEEDED");
         ok(SHOP, Make.patch("c", "{\"a\": \"" + "x".repeat(99_000) + "\"}"));
+        ok(SHOP, Make.patch("c", "{\"a\": null}"));
+        assertThat(recordBytes().get("shop")).isGreaterThan(1_000_000);
     }
 
     @Test
@@ -219,6 +223,31 @@ class StorageChargesTest {
 
         assertThat(registry.mutate(SHOP, peer("s", 10)).code()).isEqualTo(ErrorCode.OVERLOADED);
         assertThat(settle("p", LeaseStep.Kind.EXPIRE)).isEqualTo(PeerStatus.PEER_STATUS_SUSPECT);
+    }
+
+    @Test
+    void cordon_isAcceptedOverTheRecordLimit_whateverThePeersSize() {
+        IntStream.range(0, 256)
+                .forEach(i -> ok(
+                        SHOP,
+                        Make.register(Peer.newBuilder()
+                                .setId("p" + i)
+                                .setZone("z".repeat(i))
+                                .build())));
+        limit(1, MIB);
+
+        IntStream.range(0, 256)
+                .forEach(i -> ok(SHOP, Registry.with(Make.cordon("p" + i), options -> options.setChangeTicket("T-1"))));
+    }
+
+    @Test
+    void campaign_paysForTheResignationsOfTheWholeQueue() {
+        limit(100 * MIB, MIB);
+        IntStream.range(0, 58).forEach(i -> ok(SHOP, Make.campaign("lock", "c" + i, true)));
+        CampaignRequest.Builder large = Make.campaign("lock", "large", true).toBuilder();
+        IntStream.range(0, 64).forEach(i -> large.putLabels(i + "k".repeat(250), "v".repeat(256)));
+
+        assertThat(registry.mutate(SHOP, large.build()).code()).isEqualTo(ErrorCode.OVERLOADED);
     }
 
     @Test
