@@ -42,7 +42,7 @@ class FullRegistryIT {
     private static final long JOURNAL_BYTES = Hoard.JOURNAL_BYTES * 5 / 2;
 
     /** Caches of a fixed size fill up, and the code that has run since the start has loaded its classes. */
-    private static final long HEAP_GROWTH_MAX = 24 * MIB;
+    private static final long HEAP_GROWTH_MAX = 16 * MIB;
 
     private TestQuorum quorum;
     private Rest rest;
@@ -58,10 +58,15 @@ class FullRegistryIT {
         dig = new Dig(ports.getFirst());
         Map<String, String> settings = Map.of(
                 "limits",
-                        "{request-timeout-ms: 60000, slow-request-ms: 0, connections-max: %d, principal-journal-bytes-per-hour: %d}"
-                                .formatted(CONNECTIONS_MAX, Hoard.JOURNAL_BYTES),
-                "journal", "{bytes-max: " + JOURNAL_BYTES + "}",
-                "dns", "{port: " + dig.port() + "}");
+                "{request-timeout-ms: 60000, slow-request-ms: 0, connections-max: %d, principal-journal-bytes-per-hour: %d}"
+                        .formatted(CONNECTIONS_MAX, Hoard.JOURNAL_BYTES),
+                "journal",
+                "{bytes-max: " + JOURNAL_BYTES + "}",
+                // Ratis keeps the two newest segments in the heap, which would hide a leak of that size.
+                "raft",
+                "{log-segment-bytes-max: " + 2 * MIB + "}",
+                "dns",
+                "{port: " + dig.port() + "}");
         try (TestQuorum started = TestQuorum.ofProcesses(directory, 1, settings);
                 Rest http = new Rest(started, NODE)) {
             quorum = started;
