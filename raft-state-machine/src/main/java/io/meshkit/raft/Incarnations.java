@@ -25,7 +25,7 @@ public record Incarnations(long removalIndex, long count, List<Long> ids) {
      */
     static final int IDS_KEPT = 256;
 
-    private static final String FILE = "starts";
+    public static final String FILE = "starts";
 
     public Incarnations {
         ids = List.copyOf(ids);

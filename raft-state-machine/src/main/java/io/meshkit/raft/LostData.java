@@ -1,8 +1,13 @@
 package io.meshkit.raft;
 
 import io.meshkit.raft.identity.DataDirectory;
+import io.meshkit.raft.log.HighWaterMark;
+import io.meshkit.raft.log.LogFiles;
+import io.meshkit.raft.log.LogVerifier;
+import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Detects that a member has lost some or all of its Raft votes or log entries, and resets its data directory. The
@@ -13,7 +18,32 @@ import java.util.Optional;
  * id.
  */
 public final class LostData {
+    /** The files that a start can rebuild, apart from the log. */
+    private static final Set<String> AUXILIARY_FILES = Set.of("identity", "starts", "known-starts", "LIVE", "CURRENT");
+
     private LostData() {}
+
+    /** Rebuilds damaged or missing files that hold no data of their own. Must be called before {@link #detect}. */
+    public static void rebuildAuxiliaryFiles(ReplicaConfig config) throws StartupException, IOException {
+        DataDirectory.rebuildAuxiliaryFiles(config);
+    }
+
+    /**
+     * Returns true if a restart may be enough to repair a running member. A start rebuilds auxiliary files, and drops damaged
+     * log entries that the store contains.
+     */
+    public static boolean mayBeRepairedByRestart(CorruptionException damage) {
+        return LogVerifier.isInLog(damage)
+                || AUXILIARY_FILES.contains(String.valueOf(damage.file().getFileName()));
+    }
+
+    /** Returns true if the log has every entry since the quorum was created, so that it can rebuild the store. */
+    public static boolean hasCompleteLog(ReplicaConfig config) throws IOException {
+        long committedIndex = HighWaterMark.readIndex(config.directory());
+        return committedIndex >= 0
+                && LogFiles.readIntactEntries(LogFiles.directory(config), AppliedRow.NONE, entry -> {})
+                        >= committedIndex;
+    }
 
     /**
      * Returns why the member's directory must be reset; empty if its data is complete or it is new.

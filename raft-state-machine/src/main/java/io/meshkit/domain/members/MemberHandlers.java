@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles NoteMember, the internal command with which the Raft leader records that a member is joining, has joined, is
- * leaving or was removed. The records serve the audit history and keep a node id from being reused; the actual
- * membership is in the Raft configuration. A request with an unspecified state deletes the record of a node that failed
+ * leaving or was removed. The records serve the audit history and keep a node id from being reused; the Raft
+ * configuration says who votes. A request with an unspecified state deletes the record of a node that failed
  * to join.
  */
 public final class MemberHandlers {

@@ -9,7 +9,7 @@ import io.meshkit.v1.RegistryRecord;
 
 /**
  * Defines how the state machine stores the records of servers that joined or left the quorum (the registry cluster),
- * keyed by node id. The records only document past changes; the current membership is in the Raft configuration.
+ * keyed by node id. The Raft configuration says who votes; the records also cover members that are outside it.
  * Restoring a backup leaves them unchanged.
  */
 public final class MemberKind extends AbstractRecordKind<QuorumMemberRecord> {

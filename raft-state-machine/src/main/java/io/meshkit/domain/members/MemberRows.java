@@ -5,8 +5,8 @@ import io.meshkit.v1.QuorumMemberRecord;
 import java.util.Optional;
 
 /**
- * Reads the records of registry servers that have joined or left the quorum. They are a history, which keeps node ids
- * from being reused; the current membership is in the Raft configuration.
+ * Reads the records of registry servers that have joined or left the quorum. They keep node ids from being reused,
+ * and identify the members that are outside the Raft configuration.
  */
 public final class MemberRows {
     private MemberRows() {}

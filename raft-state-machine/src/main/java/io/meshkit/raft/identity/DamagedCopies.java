@@ -1,6 +1,8 @@
 package io.meshkit.raft.identity;
 
+import io.meshkit.raft.log.HighWaterMark;
 import io.meshkit.storage.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +13,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,8 +42,9 @@ public final class DamagedCopies {
     /** The directories with the log and the store. */
     private static final List<String> DATA_DIRECTORIES = List.of("raft", "db");
 
-    /** The files that record the members' starts, and the log entry that was being applied. */
-    private static final List<String> METADATA_FILES = List.of("starts", "known-starts", "applying");
+    /** The files that record the members' starts, and how far the log was applied. */
+    private static final List<String> METADATA_FILES =
+            List.of("starts", "known-starts", "applying", HighWaterMark.FILE);
 
     private static final DateTimeFormatter COPY_NAME_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -89,6 +93,24 @@ public final class DamagedCopies {
         return detectionTimes().stream()
                 .filter(time -> time.isBefore(detectionTime) && time.isAfter(detectionTime.minus(period)))
                 .count();
+    }
+
+    /** Returns the additional disk space that a repair needs: room for the data, less the older copy that it deletes. */
+    public long bytesNeededForRepair() {
+        return Math.max(
+                0,
+                DATA_DIRECTORIES.stream()
+                                .mapToLong(name -> size(directory.resolve(name).toFile()))
+                                .sum()
+                        - size(location().toFile()));
+    }
+
+    /** Uses {@link File}, for which a file that a running member has just deleted is empty rather than an error. */
+    private static long size(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Arrays.stream(children).mapToLong(DamagedCopies::size).sum();
     }
 
     /**

@@ -2,9 +2,10 @@ package io.meshkit.raft.identity;
 
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.Incarnations;
-import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
+import io.meshkit.raft.log.HighWaterMark;
+import io.meshkit.raft.log.LogFiles;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
@@ -59,6 +60,16 @@ public final class DataDirectory implements AutoCloseable {
             throw new StartupException(
                     "the data directory " + directory + " does not exist", "create it, or name another");
         }
+        long freeBytes = (Files.exists(config.raftDirectory()) ? config.raftDirectory() : directory)
+                .toFile()
+                .getUsableSpace();
+        if (freeBytes < config.limits().freeSpaceBytesMin()) {
+            throw new StartupException(
+                    "the disk of " + directory + " has " + freeBytes
+                            + " bytes free, less than raft.free-space-bytes-min "
+                            + config.limits().freeSpaceBytesMin(),
+                    "free disk space, and start the node again");
+        }
         FileChannel channel = lock(directory);
         try {
             DataDirectory dataDirectory = new DataDirectory(config, channel);
@@ -79,9 +90,12 @@ public final class DataDirectory implements AutoCloseable {
      * Durably appends this start to the directory's start history (one random id per start), by which other members
      * detect an old copy of the directory. Must be called before the member takes part in Raft.
      */
-    Incarnations recordStart() throws IOException {
+    synchronized Incarnations recordStart() throws IOException {
         Incarnations startHistory = Incarnations.read(config.directory()).withStart(new SecureRandom().nextLong());
         startHistory.write(config.directory());
+        Path spare = AuxiliaryFiles.spareDirectory(config.directory());
+        startHistory.write(spare);
+        identity().write(spare);
         return startHistory;
     }
 
@@ -120,7 +134,22 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private void writeIdentity() throws IOException {
-        new Identity(config.clusterId(), config.self(), phase, format).write(config.directory());
+        identity().write(config.directory());
+        identity().write(AuxiliaryFiles.spareDirectory(config.directory()));
+    }
+
+    private Identity identity() {
+        return new Identity(config.clusterId(), config.self(), phase, format);
+    }
+
+    /** Rebuilds the damaged or missing {@link AuxiliaryFiles} of a directory that has data. */
+    public static void rebuildAuxiliaryFiles(ReplicaConfig config) throws StartupException, IOException {
+        if (!isEmpty(config)) {
+            Identity.requireSameCluster(config);
+            try (FileChannel lock = lock(config.directory())) {
+                AuxiliaryFiles.rebuild(config.directory());
+            }
+        }
     }
 
     private void prepare() throws StartupException, IOException {
@@ -169,7 +198,7 @@ public final class DataDirectory implements AutoCloseable {
         storedIdentity.get().requireMatches(config);
         return switch (storedIdentity.get().phase()) {
             case FORMATTING -> Optional.empty();
-            case LOST -> Optional.of("the data in " + directory + " are an old copy");
+            case LOST -> Optional.of("the data in " + directory + " are an old copy, or were being replaced");
             case READY, RETURNING ->
                 Files.isRegularFile(TermVoteFile.path(config))
                         ? Optional.empty()
@@ -211,6 +240,7 @@ public final class DataDirectory implements AutoCloseable {
                         .filter(identity -> identity.phase() == Identity.Phase.READY)
                         .isPresent());
             }
+            DurableFiles.deleteTree(config.directory().resolve(AuxiliaryFiles.SPARE_DIRECTORY));
             new Identity(config.clusterId(), config.self(), Identity.Phase.LOST).write(config.directory());
             if (isDamaged) {
                 copies.finishMoveAside();
@@ -221,11 +251,15 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns the id of the member that owns the data directory.
+     * Checks a directory from which a quorum is to be recovered, and returns a warning if its data is incomplete.
      *
      * @throws StartupException if it is not a data directory of that quorum
      */
-    public static NodeId memberOf(Path directory, UUID clusterId) throws StartupException, IOException {
+    public static Optional<String> checkSurvivor(Path directory, UUID clusterId) throws StartupException, IOException {
+        if (readIdentityIfIntact(directory).isEmpty() && Files.isDirectory(LogFiles.directory(directory, clusterId))) {
+            // The path of the log identifies the cluster too.
+            return Optional.empty();
+        }
         Identity identity = Identity.read(directory)
                 .orElseThrow(() -> new StartupException(
                         directory + " has no file '" + Identity.FILE + "'", "name a member's data directory"));
@@ -234,7 +268,10 @@ public final class DataDirectory implements AutoCloseable {
                     directory + " belongs to cluster " + identity.clusterId() + ", not to " + clusterId,
                     "name the data directory of a member of this quorum");
         }
-        return identity.node();
+        return identity.phase() == Identity.Phase.READY
+                ? Optional.empty()
+                : Optional.of(identity.node() + " had not finished replacing its data, so " + directory
+                        + " may lack acknowledged writes.");
     }
 
     /** Returns true if a process holds the directory's lock. The check needs no write permission. */
@@ -284,6 +321,7 @@ public final class DataDirectory implements AutoCloseable {
             throws IOException {
         Path directory = config.directory();
         new Identity(config.clusterId(), config.self(), interimPhase).write(directory);
+        Files.deleteIfExists(directory.resolve(HighWaterMark.FILE));
         DurableFiles.deleteTree(config.raftDirectory());
         DurableFiles.deleteTree(config.storeDirectory());
         DurableFiles.createDirectory(config.raftDirectory());

@@ -57,7 +57,7 @@ public final class MembersWithoutData {
         }
         return Optional.of(votersWithoutData.size() + " of " + voters.size() + " members have lost their data ("
                 + votersWithoutData.stream().map(NodeId::value).collect(Collectors.joining(", "))
-                + "), so the quorum cannot recover by itself; rebuild it from a remaining member"
-                + " or a backup with omnirelay quorum recover");
+                + "), so the quorum cannot recover by itself; rebuild it with omnirelay quorum recover, from the"
+                + " data directory or backup for which --dry-run shows the highest revision");
     }
 }

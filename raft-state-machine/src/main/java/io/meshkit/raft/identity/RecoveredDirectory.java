@@ -35,7 +35,8 @@ public final class RecoveredDirectory {
 
     /** Matches the entries of the data directory that belong to the replica. Others are left alone. */
     private static final Pattern DATA_ENTRY_NAME = Pattern.compile(
-            "identity|starts|known-starts|raft|db|applying|corrupted|skip-entry-\\d+|" + MARKER.pattern());
+            "identity|starts|known-starts|spare|high-water-mark|raft|db|applying|corrupted|skip-entry-\\d+|"
+                    + MARKER.pattern());
 
     private static final String HINT = "move the directory away. If the recovered quorum is serving, start this node"
             + " with an empty one, and it copies the data from the other members. Otherwise unpack this node's"

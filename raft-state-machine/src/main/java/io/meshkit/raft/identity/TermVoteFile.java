@@ -1,6 +1,7 @@
 package io.meshkit.raft.identity;
 
 import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.log.HighWaterMark;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
@@ -8,10 +9,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import java.util.function.BiPredicate;
 
 /**
  * Locates and validates {@code raft-meta}, the file in which Ratis stores the member's term and vote. The file has no
- * checksum, so only its syntax can be checked.
+ * checksum, so it is compared with the {@link HighWaterMark}.
  */
 final class TermVoteFile {
 
@@ -22,11 +24,13 @@ final class TermVoteFile {
     }
 
     /**
-     * Checks the file's syntax.
+     * Checks the file. The member may be running.
      *
-     * @throws CorruptionException if Ratis would be unable to read the file
+     * @throws CorruptionException if Ratis would be unable to read the file, or a term or vote was lost
      */
     static void verify(ReplicaConfig config) throws IOException {
+        // The mark is read first, because a running member writes it last.
+        BiPredicate<Long, String> isCurrent = HighWaterMark.readTermAndVoteCheck(config.directory());
         Path file = path(config);
         Properties fields = new Properties();
         try (InputStream in = Files.newInputStream(file)) {
@@ -37,6 +41,9 @@ final class TermVoteFile {
         if (!fields.getProperty("term", "").matches("\\d{1,18}")
                 || !fields.getProperty("votedFor", "?").matches("[\\w.-]*")) {
             throw new CorruptionException(file, "it does not hold a term and a vote");
+        }
+        if (!isCurrent.test(Long.parseLong(fields.getProperty("term", "")), fields.getProperty("votedFor", ""))) {
+            throw new CorruptionException(file, "it does not hold the newest term and vote of this member");
         }
     }
 }

@@ -52,11 +52,12 @@ public final class LogFiles {
      * @param directory where Ratis keeps the log
      * @param storeDirectory     the open store's directory, for messages
      * @param appliedPosition   the store's durable position
-     * @throws StartupException if the log is damaged, or begins after the store's position
+     * @param committedIndex the {@link HighWaterMark}, which the log or the store must reach; -1 if it is unknown
+     * @throws StartupException if the log is damaged, has lost its end, or begins after the store's position
      */
-    public static void repair(Path directory, Path storeDirectory, LogPosition appliedPosition)
+    public static void repair(Path directory, Path storeDirectory, LogPosition appliedPosition, long committedIndex)
             throws StartupException, IOException {
-        new LogFiles(directory, storeDirectory, appliedPosition).repair();
+        new LogFiles(directory, storeDirectory, appliedPosition).repair(committedIndex);
     }
 
     /** Returns the directory in which Ratis stores the log, the vote and the membership. */
@@ -75,28 +76,42 @@ public final class LogFiles {
     }
 
     /**
-     * Repairs the log, and then reads the entries that follow the store's position, whether they are committed or not.
+     * Reads the entries that follow a position, whether they are committed or not, up to the first that is missing or
+     * damaged. Changes nothing.
      *
-     * @throws StartupException as {@link #repair}, or if one of these entries is damaged
+     * @return the index of the last entry that was read, or else that of the position
      */
-    public static void replay(Path directory, Path storeDirectory, LogPosition appliedPosition, Reader reader)
-            throws StartupException, IOException {
-        repair(directory, storeDirectory, appliedPosition);
+    public static long readIntactEntries(Path directory, LogPosition after, Reader reader) throws IOException {
+        long lastIndex = after.index();
         for (SegmentFile file : SegmentFile.list(directory)) {
-            if (file.isOpen() || file.lastIndex() > appliedPosition.index()) {
-                SegmentEntries entries = SegmentEntries.read(file);
-                requireComplete(file, entries, file.lastIndexIfClosed().orElse(-1));
-                for (LogEntryProto entry : entries.parseAll()) {
-                    if (entry.getIndex() > appliedPosition.index()) {
-                        reader.read(entry);
-                    }
+            if (file.firstIndex() > lastIndex + 1 || (!file.isOpen() && file.lastIndex() < after.index())) {
+                continue;
+            }
+            for (LogEntryProto entry : SegmentEntries.read(file).parseAll()) {
+                if (entry.getIndex() == after.index() && entry.getTerm() != after.term()) {
+                    // The store was fetched from another member, and this log does not continue it.
+                    return lastIndex;
+                }
+                if (entry.getIndex() == lastIndex + 1) {
+                    reader.read(entry);
+                    lastIndex++;
                 }
             }
         }
+        return lastIndex;
     }
 
-    private void repair() throws StartupException, IOException {
+    private void repair(long committedIndex) throws StartupException, IOException {
         SegmentEntries newestEntries = newestEntries();
+        long intactIndex = Math.max(appliedPosition.index(), newestEntries == null ? -1 : newestEntries.next() - 1);
+        if (intactIndex < committedIndex) {
+            throw StartupException.corrupted(
+                    newestEntries != null && files.getLast().isOpen()
+                            ? files.getLast().path()
+                            : directory,
+                    "the Raft log is intact only up to entry " + intactIndex + ", but this member had committed entry "
+                            + committedIndex);
+        }
         if (newestEntries == null) {
             return;
         }

@@ -15,6 +15,7 @@ import io.meshkit.raft.StoreOpener;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.RecoveredDirectory;
 import io.meshkit.raft.log.FailedEntries;
+import io.meshkit.raft.log.HighWaterMark;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
@@ -28,13 +29,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
@@ -46,6 +47,7 @@ public final class OfflineReplica implements AutoCloseable {
     private final UUID clusterId;
     private final StateFunction state;
     private final OrderedStore store;
+    private final List<String> warnings = new ArrayList<>();
     private LogPosition position;
 
     private OfflineReplica(UUID clusterId, StateFunction state, StoreOpener opener, Path directory) {
@@ -71,20 +73,25 @@ public final class OfflineReplica implements AutoCloseable {
 
     /**
      * Copies a surviving member's store and applies its whole log to the copy. That includes entries not marked as
-     * committed, since the member may not have learned of the commit.
+     * committed, since the member may not have learned of the commit. A damaged log is applied up to the damage, with a
+     * {@linkplain #warnings warning}, because that usually loses less than a backup.
      *
      * @param survivor the member's data directory, which is only read
      * @param scratchDirectory an empty directory for the copy
-     * @throws StartupException if the directory belongs to another quorum, or is damaged
+     * @throws StartupException if the directory belongs to another quorum, or its store is damaged
      */
     public static OfflineReplica copyOf(
             Path survivor, UUID clusterId, StateFunction state, StoreOpener opener, Path scratchDirectory)
             throws StartupException, IOException {
-        ReplicaConfig survivorConfig =
-                placeholderConfig(DataDirectory.memberOf(survivor, clusterId), clusterId, survivor);
+        Optional<String> incompleteData = DataDirectory.checkSurvivor(survivor, clusterId);
+        ReplicaConfig survivorConfig = placeholderConfig(new NodeId("survivor"), clusterId, survivor);
+        // Read before the log is copied, because the member may be running during a dry run.
+        long committedIndex = HighWaterMark.readIndex(survivor);
         // Reject a directory that mixes files from before and after an earlier recovery.
         RecoveredDirectory.requireUnmixed(survivor);
-        Path storeSource = new StoreDirectories(survivorConfig.storeDirectory()).requireLive();
+        StoreDirectories stores = new StoreDirectories(survivorConfig.storeDirectory());
+        Optional<Path> onlyStore = stores.onlyStore();
+        Path storeSource = onlyStore.isPresent() ? onlyStore.get() : stores.requireLive();
         Path logSource = LogFiles.directory(survivorConfig);
         Path store = copy(storeSource, scratchDirectory.resolve("store"));
         Path log = copy(logSource, scratchDirectory.resolve("log"));
@@ -92,7 +99,13 @@ public final class OfflineReplica implements AutoCloseable {
         try {
             replica = new OfflineReplica(clusterId, state, opener, store);
             replica.store.verify(bytes -> {});
-            replica.replay(log, store, FailedEntries.listSkipFiles(survivor));
+            incompleteData.ifPresent(replica.warnings::add);
+            if (!replica.replay(log, store, committedIndex, FailedEntries.listSkipFiles(survivor))) {
+                replica.warnings.add("The Raft log in " + survivor + " is damaged or missing after entry "
+                        + replica.position.index()
+                        + (committedIndex > replica.position.index() ? ", and had reached entry " + committedIndex : "")
+                        + ". The writes in the later entries are lost.");
+            }
             return replica;
         } catch (StartupException | IOException | RuntimeException e) {
             if (replica != null) {
@@ -110,18 +123,32 @@ public final class OfflineReplica implements AutoCloseable {
         }
     }
 
-    private void replay(Path log, Path storeDirectory, Set<String> skipFileNames) throws StartupException, IOException {
+    /** Applies the log, and returns false if it is damaged. */
+    private boolean replay(Path log, Path storeDirectory, long committedIndex, Set<String> skipFileNames)
+            throws StartupException, IOException {
         Optional<String> versionError = state.checkStoreVersion(store);
         if (versionError.isPresent()) {
             throw new StartupException(versionError.get(), "recover with that version");
         }
-        LogFiles.replay(log, storeDirectory, position, logEntry -> replay(logEntry, skipFileNames));
+        boolean isIntact = true;
+        try {
+            LogFiles.repair(log, storeDirectory, position, committedIndex);
+        } catch (StartupException damage) {
+            isIntact = false;
+        }
+        LogFiles.readIntactEntries(log, position, logEntry -> replay(logEntry, skipFileNames));
+        return isIntact;
+    }
+
+    /** Returns sentences for the operator that say why the survivor's data may lack acknowledged writes. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     private static Path copy(Path from, Path to) throws IOException {
         Files.createDirectory(to);
-        try (Stream<Path> files = Files.list(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+        for (Path file : DurableFiles.list(from)) {
+            if (Files.isRegularFile(file)) {
                 // Through a stream, so that the copy of a read-only file is writable.
                 try (InputStream in = Files.newInputStream(file)) {
                     Files.copy(in, to.resolve(file.getFileName().toString()));

@@ -17,6 +17,7 @@ import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.StaleDirectoryCheck;
 import io.meshkit.raft.identity.VoteGate;
 import io.meshkit.raft.log.FailedEntries;
+import io.meshkit.raft.log.HighWaterMark;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.Table;
@@ -114,14 +115,18 @@ record ReplicaCore(
         dataDirectory.recordFeatureLevel(dependencies.state().featureLevel(store));
         LogPosition applied = AppliedRow.read(store);
         Path logDirectory = LogFiles.directory(config);
-        LogFiles.repair(logDirectory, directories.liveDirectory(), applied);
+        LogFiles.repair(
+                logDirectory, directories.liveDirectory(), applied, HighWaterMark.readIndex(config.directory()));
+        HighWaterMark highWaterMark = HighWaterMark.open(config.directory());
+        openResources.push(highWaterMark);
         ConfigurationRow.restore(store, applied, logDirectory);
 
         ApplyProgress progress = new ApplyProgress(applied, dependencies.state().revision(store), executor);
         ProposedEntries proposedEntries = new ProposedEntries();
         LeaderSignal leaderSignal = new LeaderSignal(executor);
         LeaderStreams leaderStreams = new LeaderStreams();
-        TermVoteGuard termVoteGuard = new TermVoteGuard(directorySync, dependencies.fatalHandler());
+        TermVoteGuard termVoteGuard =
+                new TermVoteGuard(directorySync, highWaterMark::recordTermAndVote, dependencies.fatalHandler());
         VoteGate voteGate = new VoteGate(config.self(), dataDirectory.isRejoining(), System::nanoTime);
         // Detects a start on an old copy of the data directory, and then keeps this member from voting.
         StaleDirectoryCheck staleDirectoryCheck =
@@ -136,6 +141,7 @@ record ReplicaCore(
                 dependencies,
                 dataDirectory,
                 FailedEntries.open(config.directory()),
+                highWaterMark,
                 liveStore,
                 progress,
                 installer,

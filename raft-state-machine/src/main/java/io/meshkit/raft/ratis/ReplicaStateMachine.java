@@ -15,6 +15,7 @@ import io.meshkit.raft.health.DiskMonitor;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.VoteGate;
 import io.meshkit.raft.log.FailedEntries;
+import io.meshkit.raft.log.HighWaterMark;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.OrderedStore;
@@ -81,6 +82,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     /** Records which entry is being applied, to diagnose an entry that crashes the node every time. */
     private final FailedEntries failedEntries;
 
+    private final HighWaterMark highWaterMark;
     private final LiveStore liveStore;
     private final ApplyProgress progress;
     private final SnapshotInstaller installer;
@@ -117,6 +119,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
             ReplicaDependencies dependencies,
             DataDirectory dataDirectory,
             FailedEntries failedEntries,
+            HighWaterMark highWaterMark,
             LiveStore liveStore,
             ApplyProgress progress,
             SnapshotInstaller installer,
@@ -130,6 +133,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         this.dependencies = dependencies;
         this.dataDirectory = dataDirectory;
         this.failedEntries = failedEntries;
+        this.highWaterMark = highWaterMark;
         this.liveStore = liveStore;
         this.progress = progress;
         this.installer = installer;
@@ -290,6 +294,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
 
     private void advanceAppliedPosition(LogPosition position) {
+        highWaterMark.recordIndex(position.index());
         progress.applied(position);
         updateLastAppliedTermIndex(position.term(), position.index());
     }
@@ -450,7 +455,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
             return;
         }
         Membership members = membership.get();
-        if (!members.members().isEmpty() && !members.contains(config.self())) {
+        if (dataDirectory.isRejoining()) {
+            // Ratis stops a member that stands for election from outside the configuration, as after an interrupted
+            // repair.
+            LOG.warn("Ratis has stopped this member before it has rejoined; restarting the node");
+            dependencies.fatalHandler().restartOnPurpose();
+        } else if (!members.members().isEmpty() && !members.contains(config.self())) {
             dependencies.fatalHandler().removed(config.self());
         } else {
             dependencies

@@ -8,9 +8,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages the directory of the live store, and replaces that store by a snapshot fetched from another member.
@@ -26,6 +30,7 @@ import java.util.regex.Pattern;
  * <p>Not thread-safe.
  */
 final class StoreDirectories {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
     private static final String LIVE = "LIVE";
     private static final Pattern STORE_NAME = Pattern.compile("g-(\\d{10})");
 
@@ -44,9 +49,13 @@ final class StoreDirectories {
     Path recover() throws StartupException, IOException {
         DurableFiles.createDirectory(directory);
         Path pointer = directory.resolve(LIVE);
+        Optional<Path> onlyStore = onlyStore();
+        if (onlyStore.isPresent()) {
+            rebuildPointerIfDamaged(onlyStore.get());
+        }
         boolean hasPointer = Files.exists(pointer);
         Path liveDirectory = hasPointer ? liveDirectory() : directory.resolve(directoryName(1));
-        if (!(hasPointer && Files.isDirectory(liveDirectory)) && hasStoreOtherThan(liveDirectory)) {
+        if (!(hasPointer && Files.isDirectory(liveDirectory)) && !stores().isEmpty()) {
             String missing = hasPointer
                     ? "the one that " + LIVE + " names: " + liveDirectory.getFileName()
                     : "a file " + LIVE + " that names the live one";
@@ -63,10 +72,26 @@ final class StoreDirectories {
         return liveDirectory;
     }
 
-    private boolean hasStoreOtherThan(Path liveDirectory) throws IOException {
+    private void rebuildPointerIfDamaged(Path store) throws IOException {
+        try {
+            requireLive();
+        } catch (CorruptionException e) {
+            DurableFiles.replace(directory.resolve(LIVE), store.getFileName().toString());
+            LOG.warn("CORRUPTION: {}. The file was rebuilt. Check this disk", e.getMessage());
+        }
+    }
+
+    /** Returns the store if there is exactly one. It is then the live one, even if {@code LIVE} is damaged. */
+    Optional<Path> onlyStore() throws IOException {
+        List<Path> stores = stores();
+        return stores.size() == 1 ? Optional.of(stores.getFirst()) : Optional.empty();
+    }
+
+    private List<Path> stores() throws IOException {
         return DurableFiles.list(directory).stream()
-                .anyMatch(entry -> !entry.equals(liveDirectory)
-                        && STORE_NAME.matcher(entry.getFileName().toString()).matches());
+                .filter(entry ->
+                        STORE_NAME.matcher(entry.getFileName().toString()).matches())
+                .toList();
     }
 
     /**

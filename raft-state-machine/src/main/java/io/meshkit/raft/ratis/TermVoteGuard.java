@@ -3,6 +3,8 @@ package io.meshkit.raft.ratis;
 import io.meshkit.raft.FatalHandler;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
@@ -26,13 +28,16 @@ final class TermVoteGuard {
     }
 
     private final DirectorySync directorySync;
+    private final BiConsumer<Long, String> onDurable;
     private final FatalHandler fatalHandler;
 
     private volatile @Nullable RaftStorageMetadataFile file;
     private volatile @Nullable Path directory;
     private volatile @Nullable RaftStorageMetadata lastSyncedMetadata;
 
-    TermVoteGuard(DirectorySync directorySync, FatalHandler fatalHandler) {
+    /** @param onDurable receives each term and vote once it is durable; the vote may be empty */
+    TermVoteGuard(DirectorySync directorySync, BiConsumer<Long, String> onDurable, FatalHandler fatalHandler) {
+        this.onDurable = onDurable;
         this.directorySync = directorySync;
         this.fatalHandler = fatalHandler;
     }
@@ -70,6 +75,7 @@ final class TermVoteGuard {
             synchronized (this) {
                 if (!latestMetadata.equals(lastSyncedMetadata)) {
                     directorySync.sync(ratisDirectory);
+                    onDurable.accept(latestMetadata.getTerm(), Objects.toString(latestMetadata.getVotedFor(), ""));
                     lastSyncedMetadata = latestMetadata;
                 }
             }

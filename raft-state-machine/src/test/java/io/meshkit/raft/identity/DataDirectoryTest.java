@@ -12,6 +12,7 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.TestConfigs;
+import io.meshkit.raft.log.HighWaterMark;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
@@ -28,6 +29,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataDirectoryTest {
     private static final UUID CLUSTER = UUID.fromString("00000000-0000-4000-8000-000000000001");
@@ -98,6 +102,42 @@ class DataDirectoryTest {
         assertThatThrownBy(() -> open(CLUSTER, "node-1"))
                 .isInstanceOf(CorruptionException.class)
                 .hasMessageContaining(file.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, node-2, true", "8, '', true", "7, '', false", "7, node-3, false", "6, node-2, false"})
+    void termAndVote_neverGoBack(long term, String vote, boolean isValid) throws Exception {
+        open(CLUSTER, "node-1").close();
+        try (HighWaterMark mark = HighWaterMark.open(directory)) {
+            mark.recordTermAndVote(7, "node-2");
+        }
+        Files.writeString(
+                TermVoteFile.path(config(CLUSTER, "node-1", directory)), "term=" + term + "\nvotedFor=" + vote);
+
+        if (isValid) {
+            open(CLUSTER, "node-1").close();
+        } else {
+            assertThatThrownBy(() -> open(CLUSTER, "node-1")).isInstanceOf(CorruptionException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "starts"})
+    void damagedOrMissingAuxiliaryFile_isRebuiltWithItsLatestContent(String name) throws Exception {
+        try (DataDirectory data = open(CLUSTER, "node-1")) {
+            data.recordStart();
+            data.markLost();
+        }
+        Map<String, String> before = contents();
+        ReplicaConfig config = config(CLUSTER, "node-1", directory);
+
+        Files.writeString(directory.resolve(name), "garbage");
+        LostData.rebuildAuxiliaryFiles(config);
+        assertThat(contents()).isEqualTo(before);
+
+        Files.delete(directory.resolve(name));
+        LostData.rebuildAuxiliaryFiles(config);
+        assertThat(contents()).isEqualTo(before);
     }
 
     @Test

@@ -47,7 +47,7 @@ class RecoveredDirectoryTest {
         assertThat(contents(host.resolve("raft"))).isEqualTo(contents(recovered.resolve("raft")));
         assertThat(contents(host.resolve("db"))).isEqualTo(contents(recovered.resolve("db")));
         assertThat(contents(host.resolve("before-recovery-1000")))
-                .containsOnlyKeys(LOG + 0, "db/g-0000000001/0.log", "skip-entry-0");
+                .containsOnlyKeys(LOG + 0, "db/g-0000000001/0.log", "skip-entry-0", "spare/identity", "spare/starts");
         assertThat(host.resolve("logs/server.jsonl")).exists();
         assertThat(recovered.resolve("before-recovery-1000")).doesNotExist();
     }

@@ -62,7 +62,7 @@ class LogFilesProperties {
         Path image = Files.createDirectories(root.resolve("image"));
         Files.write(image.resolve(FILE), bytes);
 
-        LogFiles.repair(image, root, AppliedRow.NONE);
+        LogFiles.repair(image, root, AppliedRow.NONE, HighWaterMark.readIndex(root));
 
         SegmentEntries entries = SegmentEntries.read(SegmentFile.list(image).getFirst());
         assertThat(entries.lastPosition()).isEqualTo(new LogPosition(1, whole ? ENTRIES : ENTRIES - 1));

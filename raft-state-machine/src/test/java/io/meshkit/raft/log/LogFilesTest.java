@@ -225,7 +225,7 @@ class LogFilesTest {
     }
 
     private void repair(LogPosition applied) throws Exception {
-        LogFiles.repair(TestLog.current(image), image.resolve("store"), applied);
+        LogFiles.repair(TestLog.current(image), image.resolve("store"), applied, HighWaterMark.readIndex(image));
     }
 
     private void requireRefused(LogPosition applied, String... message) throws IOException {

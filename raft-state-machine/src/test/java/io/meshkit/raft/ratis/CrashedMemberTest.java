@@ -1,14 +1,22 @@
 package io.meshkit.raft.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meshkit.raft.LostData;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
+import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
+import io.meshkit.raft.TestState;
+import io.meshkit.raft.log.HighWaterMark;
+import io.meshkit.raft.log.LogFiles;
 import io.meshkit.raft.log.TestLog;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.storage.rocksdb.RocksDbStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +41,8 @@ class CrashedMemberTest {
             quorum.stop(node);
             Path store = quorum.directory(node).resolve("db");
             copy(store, root.resolve("flushed"));
+            Path mark = quorum.directory(node).resolve(HighWaterMark.FILE);
+            byte[] markBeforeTheWrite = Files.readAllBytes(mark);
             quorum.start(node);
             quorum.put("x".repeat(LARGE));
             quorum.stop(node);
@@ -43,12 +53,60 @@ class CrashedMemberTest {
                     DurableFiles.list(quorum.directory(node).resolve("raft")).getFirst();
             TestLog.forgetMiddleOfLastEntry(raft, LARGE);
 
+            // The same bytes are damage if the entry had been committed.
+            assertThatThrownBy(() -> quorum.start(node))
+                    .hasCauseInstanceOf(CorruptionException.class)
+                    .hasMessageContaining("had committed entry");
+            Files.write(mark, markBeforeTheWrite);
+
             quorum.start(node);
             assertThat(quorum.read(quorum.leader(), "before")).isEqualTo(1);
             assertThat(quorum.read(quorum.leader(), "x".repeat(LARGE))).isZero();
             quorum.put("after");
             assertThat(quorum.read(quorum.leader(), "after")).isEqualTo(1);
             assertThat(quorum.fatals).isEmpty();
+        }
+    }
+
+    @Test
+    void newestLogFileIsMissing_startFails_andARecoverySaysWhatIsLost() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(root, 1, SnapshotPolicy.defaults())) {
+            quorum.startAll();
+            quorum.put("before");
+            ReplicaConfig config = quorum.config(quorum.leader().self());
+            quorum.stopAll();
+            copy(config.storeDirectory(), root.resolve("flushed"));
+            quorum.startAll();
+            quorum.put("acknowledged");
+            quorum.stopAll();
+            DurableFiles.deleteTree(config.storeDirectory());
+            copy(root.resolve("flushed"), config.storeDirectory());
+            Path newest = DurableFiles.list(LogFiles.directory(config)).stream()
+                    .filter(file -> file.toString().contains("log_inprogress_"))
+                    .findFirst()
+                    .orElseThrow();
+            Path found = Files.move(newest, root.resolve("found"));
+
+            assertThatThrownBy(() -> quorum.start(config.self())).hasCauseInstanceOf(CorruptionException.class);
+            assertThat(LostData.hasCompleteLog(config)).isFalse();
+            assertThat(recoveryWarnings(config)).singleElement().asString().contains("had reached entry");
+
+            Files.move(found, newest);
+            assertThat(recoveryWarnings(config)).isEmpty();
+            // A complete log can also replace the store.
+            assertThat(LostData.hasCompleteLog(config)).isTrue();
+            DurableFiles.deleteTree(config.storeDirectory());
+            quorum.startAll();
+            assertThat(quorum.read(quorum.leader(), "before")).isEqualTo(1);
+            assertThat(quorum.read(quorum.leader(), "acknowledged")).isEqualTo(1);
+        }
+    }
+
+    private List<String> recoveryWarnings(ReplicaConfig config) throws Exception {
+        Path scratch = Files.createTempDirectory(root, "scratch");
+        try (OfflineReplica replica = OfflineReplica.copyOf(
+                config.directory(), config.clusterId(), new TestState(), RocksDbStore::open, scratch)) {
+            return replica.warnings();
         }
     }
 

@@ -71,7 +71,12 @@ class StoreDirectoriesTest {
     }
 
     @Test
-    void damagedPointer_isRefused() throws Exception {
+    void damagedPointer_isRebuiltOnlyIfThereIsOneStore() throws Exception {
+        Files.writeString(root.resolve("db/LIVE"), "../elsewhere");
+        assertThat(restarted()).isEqualTo(first);
+        assertThat(directories.requireLive()).isEqualTo(first);
+
+        fill(root.resolve("db/g-0000000002"), "newer");
         Files.writeString(root.resolve("db/LIVE"), "../elsewhere");
         assertThatThrownBy(this::restarted)
                 .isInstanceOf(CorruptionException.class)

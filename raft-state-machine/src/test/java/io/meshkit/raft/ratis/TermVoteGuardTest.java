@@ -17,6 +17,7 @@ class TermVoteGuardTest {
     private final List<RaftStorageMetadata> synced = new ArrayList<>();
     private final List<String> fatals = new ArrayList<>();
     private final MetadataFile file = new MetadataFile();
+    private final List<String> recorded = new ArrayList<>();
     private boolean diskFails;
     private final TermVoteGuard guard = new TermVoteGuard(
             directory -> {
@@ -25,6 +26,7 @@ class TermVoteGuardTest {
                 }
                 synced.add(file.metadata);
             },
+            (term, vote) -> recorded.add(term + ":" + vote),
             (message, cause) -> fatals.add(message));
 
     @BeforeEach
@@ -44,6 +46,7 @@ class TermVoteGuardTest {
             guard.ensureDurable();
         }
         assertThat(synced).isEqualTo(changes);
+        assertThat(recorded).containsExactly("1:", "1:node-2", "2:node-2");
     }
 
     @Test
@@ -52,6 +55,7 @@ class TermVoteGuardTest {
         diskFails = true;
         assertThatThrownBy(guard::ensureDurable).isInstanceOf(IOException.class);
         assertThat(fatals).hasSize(1);
+        assertThat(recorded).isEmpty();
         diskFails = false;
         guard.ensureDurable();
         assertThat(synced).containsExactly(RaftStorageMetadata.valueOf(3, null));
@@ -63,6 +67,7 @@ class TermVoteGuardTest {
                 directory -> {
                     throw new IOException("not expected");
                 },
+                (term, vote) -> {},
                 (message, cause) -> {});
         fresh.ensureDurable();
         fresh.syncDirectory();

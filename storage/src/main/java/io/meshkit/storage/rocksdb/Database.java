@@ -155,6 +155,7 @@ final class Database implements AutoCloseable {
             try (DirectoryStream<Path> files =
                     Files.newDirectoryStream(directory, "{*.sst," + Manifest.CURRENT + "," + Manifest.FLUSHED + "}")) {
                 if (files.iterator().hasNext()) {
+                    Manifest.rebuildCurrentIfDamaged(directory);
                     Manifest.current(directory).verify(directory);
                 }
             }

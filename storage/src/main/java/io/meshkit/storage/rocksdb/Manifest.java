@@ -9,10 +9,13 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.rocksdb.RocksDB;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Verifies RocksDB's MANIFEST file, the log in which it lists its table files. An instance identifies one manifest by
@@ -26,6 +29,7 @@ record Manifest(long number, long bytes) {
     static final String CURRENT = "CURRENT";
     static final String FLUSHED = "FLUSHED";
 
+    private static final Logger log = LoggerFactory.getLogger(Manifest.class);
     private static final String PREFIX = "MANIFEST-";
     private static final Pattern CURRENT_CONTENT = Pattern.compile(PREFIX + "\\d{6,18}\n");
     private static final int SMALL_FILE_BYTES_MAX = 64;
@@ -66,15 +70,32 @@ record Manifest(long number, long bytes) {
         Manifest currentManifest = new Manifest(Long.parseLong(content.strip().substring(PREFIX.length())), 0);
         Manifest flushedManifest = flushedRecord.orElse(currentManifest);
         if (currentManifest.number < flushedManifest.number
-                || (Files.notExists(currentManifest.file(directory)) && hasManifest(directory))) {
+                || (Files.notExists(currentManifest.file(directory))
+                        && !manifestNames(directory).isEmpty())) {
             throw new CorruptionException(pointer, content.strip() + " is not the newest manifest");
         }
         return flushedManifest.number == currentManifest.number ? flushedManifest : currentManifest;
     }
 
-    private static boolean hasManifest(Path directory) throws IOException {
+    /** Rewrites a damaged or missing {@code CURRENT} if there is only one manifest that it can have named. */
+    static void rebuildCurrentIfDamaged(Path directory) throws IOException {
+        try {
+            var unused = current(directory);
+        } catch (CorruptionException e) {
+            List<String> names = manifestNames(directory);
+            if (names.size() != 1) {
+                throw e;
+            }
+            DurableFiles.replace(directory.resolve(CURRENT), names.getFirst() + "\n");
+            log.warn("CORRUPTION: {}. The file was rebuilt. Check this disk", e.getMessage());
+        }
+    }
+
+    private static List<String> manifestNames(Path directory) throws IOException {
         return DurableFiles.list(directory).stream()
-                .anyMatch(file -> file.getFileName().toString().startsWith(PREFIX));
+                .map(file -> file.getFileName().toString())
+                .filter(name -> name.startsWith(PREFIX))
+                .toList();
     }
 
     /** Reads the file {@code FLUSHED}; empty if it is missing or damaged, as after a crash or an older release. */

@@ -47,14 +47,13 @@ class DamagedStoreTest {
         db = root.resolve("db");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"CURRENT", "MANIFEST"})
-    void open_anyByteFlipped_namesTheFileAndChangesNothing(String name) throws IOException {
+    @Test
+    void open_anyByteOfTheManifestFlipped_namesTheFileAndChangesNothing() throws IOException {
         fillAndClose();
         // As in a store of an older version, which has only the checksums to go by.
         Files.delete(db.resolve(Manifest.FLUSHED));
         List<Path> before = DurableFiles.list(db);
-        Path file = file(name);
+        Path file = file("MANIFEST");
 
         for (int offset = 0; offset < Files.size(file); offset++) {
             int mask = 1 << random.nextInt(Byte.SIZE);
@@ -106,7 +105,7 @@ class DamagedStoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CURRENT", "MANIFEST", ".sst"})
+    @ValueSource(strings = {"MANIFEST", ".sst"})
     void openAndVerify_fileMissingOrTruncated_nameIt(String name) throws IOException {
         Path file;
         try (RocksDbStore store = open()) {
@@ -121,7 +120,7 @@ class DamagedStoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"OPTIONS", "IDENTITY", "FLUSHED", "LOG"})
+    @ValueSource(strings = {"CURRENT", "OPTIONS", "IDENTITY", "FLUSHED", "LOG"})
     void open_fileThatDoesNotMatterDamagedOrMissing_hasAllRows(String name) throws IOException {
         fillAndClose();
         flip(file(name), (int) Files.size(file(name)) / 2, 0xff);

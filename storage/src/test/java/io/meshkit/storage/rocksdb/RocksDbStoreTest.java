@@ -156,6 +156,8 @@ class RocksDbStoreTest {
     void open_tableFilesWithoutCurrent_isCorruptionNotANewStore() throws IOException {
         fill();
         Files.delete(root.resolve("db/CURRENT"));
+        // With two manifests, the file cannot be rebuilt.
+        Files.createFile(root.resolve("db/MANIFEST-000099"));
 
         assertThatThrownBy(this::open).isInstanceOf(StorageException.class).hasMessageContaining("corrupted");
     }
