@@ -294,6 +294,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="MeshkitMemberBehind"}', value: 2}
 
+  - name: a repair stops halfway
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit", instance="a"}', values: '1+0x800'}
+      - {series: 'meshkit_members_without_vote{job="meshkit", instance="a"}', values: '1+0x40'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MeshkitMemberWithoutVote"}', value: 1}
+
   - name: elections without end
     interval: 1m
     input_series:

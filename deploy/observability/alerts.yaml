@@ -119,6 +119,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs, but does not keep up with the others"
           runbook_url: docs/alerts.md#meshkitmemberbehind
+      - alert: MeshkitMemberWithoutVote
+        expr: max by (job) (meshkit_members_without_vote) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member of {{ $labels.job }} has not finished its repair, joining or removal"
+          runbook_url: docs/alerts.md#meshkitmemberwithoutvote
       - alert: MeshkitLogSlow
         # Only for nodes that write at all: the quantile of an idle node still reflects its startup.
         expr: |

@@ -2,9 +2,9 @@ package io.meshkit.server;
 
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
-import io.meshkit.raft.log.LogVerifier;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
@@ -153,6 +153,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
         // Guarded by the supervisor.
         private @Nullable RegistryNode runningNode;
         private @Nullable CorruptionException damage;
+        private boolean isRestartPending;
 
         Optional<CorruptionException> damage() {
             synchronized (NodeSupervisor.this) {
@@ -163,6 +164,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
         void started(RegistryNode startedNode) {
             runningNode = startedNode;
             repairIfDamaged();
+            if (isRestartPending) {
+                restartOnPurpose();
+            }
         }
 
         @Override
@@ -171,15 +175,14 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                 if (damage != null) {
                     return;
                 }
-                if (!LogVerifier.isInLog(corruption) || runningNode == null) {
+                if (!LostData.mayBeRepairedByRestart(corruption) || runningNode == null) {
                     damage = corruption;
                     LOG.error("CORRUPTION: {}. This node stops serving", corruption.getMessage());
                     repairIfDamaged();
                     return;
                 }
             }
-            // Damage in the Raft log of a running node may need only a restart. Closing flushes the store, and the next
-            // start drops the damaged log entries that the store already contains. It detects any other damage again.
+            // Closing flushes the store. The next start repairs what it can, and detects any other damage again.
             restart("CORRUPTION: " + corruption.getMessage());
         }
 
@@ -239,16 +242,21 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
             processFatalHandler.removed(self);
         }
 
-        /** Restarts the node without counting against the hourly limit. */
+        /** Restarts the node without counting against the hourly limit. A node that is starting finishes that first. */
         @Override
         public void restartOnPurpose() {
-            startRestartThread(() -> restartNode(Optional.empty()));
+            synchronized (NodeSupervisor.this) {
+                isRestartPending = runningNode == null;
+                if (!isRestartPending) {
+                    startRestartThread(() -> restartNode(Optional.empty()));
+                }
+            }
         }
 
         @Override
         public void restart(String reason) {
             synchronized (NodeSupervisor.this) {
-                if (restarter != null || closed) {
+                if (isRestartPending || (restarter != null && runningNode != null) || closed) {
                     return;
                 }
                 if (tryRecordRestart(System.nanoTime())) {
@@ -259,8 +267,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
             }
             LOG.error(
                     "this node has stopped trying to repair itself: {}. Restarting it {} times within an hour has not"
-                            + " helped. Stop it, empty its data directory {} and start it: it then rejoins the quorum"
-                            + " and copies the data from the other members",
+                            + " helped. If omnirelay quorum status shows a majority that is ready without it, stop it, empty"
+                            + " its data directory {} and start it: it then copies their data. Otherwise keep the directory,"
+                            + " and check the disk and the network",
                     reason,
                     RESTARTS_MAX,
                     liveConfig.get().dataDirectory());
@@ -277,8 +286,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
 
     private void restartNode(Optional<CorruptionException> damage) {
         try {
-            // The old node may still be starting.
-            RegistryNode oldNode = node.get(CLOSE_SECONDS, TimeUnit.SECONDS);
+            RegistryNode oldNode = current().join();
             synchronized (this) {
                 if (closed) {
                     return;
@@ -291,7 +299,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ConfigException | StartupException | ExecutionException | TimeoutException | RuntimeException e) {
-            if (!isClosed()) {
+            if (e instanceof StartupException refusal && refusal.exitStatus() == FatalHandler.REMOVED_STATUS) {
+                processFatalHandler.removed(new NodeId(liveConfig.get().node()));
+            } else if (!isClosed()) {
                 processFatalHandler.fatal("the node cannot start again in this process", e);
             }
         }

@@ -3,6 +3,7 @@ package io.meshkit.server;
 import com.codahale.metrics.MetricRegistry;
 import io.grpc.BindableService;
 import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.LostData;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaDependencies;
@@ -37,6 +38,7 @@ import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
 import io.meshkit.server.repair.DamagedMember;
 import io.meshkit.server.repair.Quarantine;
+import io.meshkit.server.repair.RepairAdvice;
 import io.meshkit.server.repair.RepairCalls;
 import io.meshkit.server.repair.ReportingStore;
 import io.meshkit.server.rpc.waiting.Deadline;
@@ -144,19 +146,20 @@ final class RegistryNode implements AutoCloseable {
         });
         ReplicaConfig replicaConfig =
                 ReplicaConfigs.replicaConfig(config, memberLinks.tls().raft());
+        RepairAdvice advice =
+                new RepairAdvice(replicaConfig, () -> liveConfig.get().storage().freeBytesMin());
         RepairCalls repairs = new GrpcRepairCalls(memberLinks.channels());
         startSequence.run("data directory", () -> {
             // At the first start after a disaster recovery, moves the former member's files aside.
             RecoveredDirectory.prepare(replicaConfig);
-            DamagedMember damagedMember =
-                    new DamagedMember(replicaConfig, memberLinks.directory()::otherNodes, repairs);
+            LostData.rebuildAuxiliaryFiles(replicaConfig);
+            DamagedMember damagedMember = new DamagedMember(replicaConfig, memberLinks.directory(), advice, repairs);
             if (damage.isPresent()) {
                 damagedMember.record(damage.get());
             }
             // If this member lost its data, blocks until the quorum has removed it, and resets it so that it can
             // rejoin.
-            MemberRejoin.checkData(
-                    replicaConfig, memberLinks.directory(), memberLinks.calls(), damagedMember.reporter());
+            MemberRejoin.checkData(replicaConfig, memberLinks.directory(), memberLinks.calls(), damagedMember);
             damagedMember.register(node.metrics());
             // Refuses to start a node that was removed, or a joining node whose id has been used before.
             MemberWatch.checkStart(config, memberLinks.directory(), memberLinks.calls());
@@ -180,7 +183,7 @@ final class RegistryNode implements AutoCloseable {
                 memberLinks.memberClients(),
                 disk,
                 () -> replica.problemDescription().or(memberWatch::leaderWarning));
-        Quarantine quarantine = new Quarantine(replica, nodeServices.diskProblems(), repairs);
+        Quarantine quarantine = new Quarantine(replica, nodeServices.diskProblems(), advice, repairs);
         List<BindableService> damageServices = List.of(
                 new RepairNodeService(quarantine),
                 DamageChecks.startHashChecks(node, replica, memberLinks, entries, fatalHandler));

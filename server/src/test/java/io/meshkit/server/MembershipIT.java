@@ -221,7 +221,10 @@ class MembershipIT {
     }
 
     private List<String> voters() throws InterruptedException {
-        return list().getMembersList().stream().map(QuorumMember::getNode).toList();
+        return list().getMembersList().stream()
+                .filter(member -> member.getMembership().equals("follower"))
+                .map(QuorumMember::getNode)
+                .toList();
     }
 
     /** A member that comes back answers before it votes. */

@@ -134,7 +134,7 @@ public final class MemberChecks {
                         .warning(
                                 String.join(", ", nonVoters),
                                 "no vote yet",
-                                "it gets one when it has caught up; this shows how far it is")
+                                "it is joining or being repaired, or its removal was interrupted; this shows the next step")
                         .withCommand("omnirelay quorum members list");
     }
 

@@ -165,7 +165,7 @@ public final class DoctorCommand implements Callable<Integer> {
             String observation = readyCount + " of " + view.nodes().size() + " members are ready, "
                     + (view.leader().isEmpty() ? "nobody" : view.leader()) + " leads";
             findings.add(
-                    view.ready()
+                    view.hasMajority()
                             ? Check.MAJORITY.ok("quorum", observation)
                             : LostMembers.of(view)
                                     .lostMajorityWarning()
@@ -174,7 +174,7 @@ public final class DoctorCommand implements Callable<Integer> {
             for (NodeStatus nodeStatus : view.nodes()) {
                 if (nodeStatus.error() != null) {
                     findings.add(unresponsiveWarning(nodeStatus.node(), nodeStatus.error()));
-                } else if (!nodeStatus.ready() && !nodeStatus.isCorrupted() && view.ready()) {
+                } else if (!nodeStatus.ready() && !nodeStatus.isCorrupted() && view.hasMajority()) {
                     findings.add(Check.MEMBER
                             .warning(
                                     nodeStatus.node(),
@@ -192,12 +192,7 @@ public final class DoctorCommand implements Callable<Integer> {
                             (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
             checkHttp3(session);
             List<Endpoint> members = view.members().isEmpty() ? List.of() : CurrentMembers.fetch(session.client());
-            // A rejoining member is temporarily not in the quorum, but must not be reported as stale in client.yaml.
-            if (view.nodes().stream()
-                    .noneMatch(nodeStatus -> nodeStatus.isConfigured() && isRejoining(nodeStatus, view))) {
-                AddressChecks.checkContext(session.context().endpoints(), members)
-                        .ifPresent(findings::add);
-            }
+            AddressChecks.checkContext(session.context().endpoints(), members).ifPresent(findings::add);
             if (view.isServing()) {
                 checkReplication(session, members);
                 checkCapacity(session);
@@ -304,12 +299,6 @@ public final class DoctorCommand implements Callable<Integer> {
                 : Check.MEMBER
                         .warning(node, error.getMessage(), hint.substring(0, commandIndex))
                         .withCommand(hint.substring(commandIndex + 2));
-    }
-
-    /** Returns true if the node is missing from the membership, and has a reported problem or corrupted data. */
-    private static boolean isRejoining(NodeStatus nodeStatus, QuorumView view) {
-        return view.member(nodeStatus.node()).isEmpty()
-                && (!nodeStatus.lagReason().isEmpty() || view.reportsCorruptionOf(nodeStatus.node()));
     }
 
     private void checkHttp3(Session session) {

@@ -8,7 +8,6 @@ import io.meshkit.v1.ListQuorumMembersRequest;
 import io.meshkit.v1.ListQuorumMembersResponse;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.QuorumChange;
-import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RemoveQuorumMemberRequest;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
@@ -18,8 +17,6 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
-import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
 import java.io.IOException;
@@ -42,17 +39,6 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions("--consistency")
 final class MembersCommand {
     private static final long POLL_MS = 300;
-
-    private static final Table<QuorumMember> TABLE = Table.<QuorumMember>builder()
-            .text("NODE", QuorumMember::getNode)
-            .state("ROLE", member -> member.getLeader() ? "leader" : member.getMembership())
-            .state("STATE", member -> member.getReachable() ? "ready" : "silent")
-            .number("MATCH", QuorumMember::getMatchIndex)
-            .text("HTTPS", QuorumMember::getHttpsAddress)
-            .text("GRPC", QuorumMember::getGrpcAddress)
-            .text("RAFT", QuorumMember::getRaftAddress)
-            .text("NODE-ADDRESS", QuorumMember::getNodeAddress)
-            .build();
 
     @ParentCommand
     QuorumCommand quorum;
@@ -98,14 +84,7 @@ final class MembersCommand {
             switch (quorum.global().format()) {
                 case JSON -> streams.out().println(Json.indented(response));
                 case YAML -> streams.out().print(Json.yamlWithDefaults(response));
-                case TABLE -> {
-                    Table<QuorumMember>.Printer printer = TABLE.printer(streams);
-                    response.getMembersList().forEach(printer::add);
-                    printer.finish();
-                    if (!response.getChange().getKind().isEmpty()) {
-                        streams.out().println(describe(response.getChange()));
-                    }
-                }
+                case TABLE -> MembersView.print(response, streams);
             }
         }
         return 0;
@@ -207,6 +186,12 @@ final class MembersCommand {
         while (change.getPhase().equals("joining") || change.getPhase().equals("leaving")) {
             pause();
             change = listMembers(session).getChange();
+            if (!change.getStartedAt().equals(startResponse.getChange().getStartedAt())) {
+                throw RegistryException.of(
+                        ErrorCode.LEADERSHIP_LOST,
+                        "the leader no longer reports this change of members, so it may be incomplete",
+                        "Repeat the command. It resumes where it stopped.");
+            }
         }
         if (change.getPhase().equals("done") && !change.getKind().equals("add")) {
             markRemovedLocally(change.getKind().equals("replace") ? change.getReplaced() : change.getNode());
@@ -216,7 +201,7 @@ final class MembersCommand {
         switch (format) {
             case JSON -> streams.out().println(Json.indented(change));
             case YAML -> streams.out().print(Json.yamlWithDefaults(change));
-            case TABLE -> streams.out().println(describe(change));
+            case TABLE -> streams.out().println(MembersView.describe(change));
         }
         if (change.getPhase().equals("done")) {
             streams.err()
@@ -254,12 +239,6 @@ final class MembersCommand {
             // Without the mark, {@code quorum up} queries the quorum.
             return;
         }
-    }
-
-    private static String describe(QuorumChange change) {
-        return change.getKind() + " " + change.getNode()
-                + (change.getReplaced().isEmpty() ? "" : " for " + change.getReplaced()) + ": " + change.getPhase()
-                + (change.getError().isEmpty() ? "" : ": " + Visible.escapeLine(change.getError()));
     }
 
     private static ListQuorumMembersResponse listMembers(Session session) {

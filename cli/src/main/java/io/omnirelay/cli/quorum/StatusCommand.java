@@ -31,9 +31,9 @@ import picocli.CommandLine.ParentCommand;
         description = "Shows each member of the quorum as it sees itself, also one that client.yaml does not name.",
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
-            "0:A majority is ready and agrees on its leader.",
+            "0:The quorum serves, even if some members do not.",
             "3:The credential may not read the status.",
-            "9:No majority is ready and agrees on a leader, or a restore is in progress."
+            "9:No member is ready, or a restore is in progress."
         })
 @IgnoredOptions("--consistency")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.

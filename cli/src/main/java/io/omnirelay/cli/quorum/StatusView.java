@@ -71,8 +71,8 @@ final class StatusView {
             return;
         }
         Mapping regionsJson = new Mapping();
-        regions.forEach((name, view) -> regionsJson.put(name, json(view, view.ready())));
-        boolean ready = regions.values().stream().allMatch(QuorumView::ready);
+        regions.forEach((name, view) -> regionsJson.put(name, json(view, view.isServing())));
+        boolean ready = regions.values().stream().allMatch(QuorumView::isServing);
         streams.out().print(Json.format(format, Mapping.of("ready", ready).with("regions", regionsJson)));
     }
 

@@ -136,6 +136,7 @@ final class MembershipChanger {
 
     private static Set<String> memberIds(GetQuorumStatusResponse status) {
         return status.getMembersList().stream()
+                .filter(member -> member.getMembership().equals(WipeNemesis.VOTER))
                 .map(QuorumMember::getNode)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -198,7 +199,8 @@ final class MembershipChanger {
 
     private static boolean isVoter(ListQuorumMembersResponse members, Node node) {
         return members.getMembersList().stream()
-                .anyMatch(member -> member.getNode().equals(node.id()));
+                .anyMatch(member -> member.getNode().equals(node.id())
+                        && member.getMembership().equals(WipeNemesis.VOTER));
     }
 
     private static boolean hasRecordedState(ListQuorumMembersResponse members, Node node, State state) {

@@ -22,7 +22,7 @@ record WipeNemesis() implements Nemesis {
     private static final long POLL_INTERVAL_MS = 100;
 
     /** The membership value of every voting member in the status, including the leader. */
-    private static final String VOTER = "follower";
+    static final String VOTER = "follower";
 
     @Override
     public String name() {

@@ -79,13 +79,15 @@ public final class MemberAuthority {
     }
 
     /**
-     * Rejects the id of a current member. This cannot be left to the state machine, which has no record of the members
+     * Rejects the id of a voting member. This cannot be left to the state machine, which has no record of the members
      * that the quorum started with.
      *
      * @throws RegistryException ALREADY_EXISTS
      */
     void requireNew(String node) {
-        if (members.get().stream().anyMatch(member -> member.id().value().equals(node))) {
+        if (members.get().stream()
+                .anyMatch(member -> member.role() == Member.Role.VOTER
+                        && member.id().value().equals(node))) {
             throw new RegistryException(RegistryException.detail(
                             ErrorCode.ALREADY_EXISTS,
                             node + " is a member of the quorum already",

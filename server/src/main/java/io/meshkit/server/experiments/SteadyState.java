@@ -3,6 +3,7 @@ package io.meshkit.server.experiments;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.members.Roster;
 import io.meshkit.server.rpc.LeadershipTransfer;
 import io.meshkit.server.rpc.status.QuorumStatus;
 import io.meshkit.server.rpc.waiting.Deadline;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,8 @@ public record SteadyState(Replica replica, QuorumStatus localStatus, LeadershipT
 
     /** Returns a problem if the plan targets a non-voter, or half of the voters or more. */
     Optional<String> blastRadiusProblem(ExperimentPlan plan) {
-        List<String> voters = voters().map(NodeId::value).toList();
+        List<String> voters =
+                replica.membership().voterIds().stream().map(NodeId::value).toList();
         if (!voters.containsAll(plan.getNodesList())) {
             return Optional.of(plan.getNodesList() + " are not all among the voting members " + voters);
         }
@@ -44,15 +45,16 @@ public record SteadyState(Replica replica, QuorumStatus localStatus, LeadershipT
                 : Optional.of(plan.getNodesCount() + " of " + voters.size() + " members are no minority");
     }
 
-    private Stream<NodeId> voters() {
-        return replica.membership().voterIds().stream();
-    }
-
-    /** Checks all voting members except the given ones. */
+    /** Checks all members except the given ones. */
     Finding check(List<String> excluded) {
+        Roster roster = Roster.of(replica);
+        if (!roster.outside().isEmpty()) {
+            return new Finding(roster.outside().getFirst().getNode() + " has no vote", List.of());
+        }
         Deadline deadline = Deadline.inMs(RPC_TIMEOUT_MS);
         Map<String, CompletableFuture<GetQuorumStatusResponse>> pendingStatuses = new TreeMap<>();
-        voters().filter(node -> !excluded.contains(node.value()))
+        roster.ids().stream()
+                .filter(node -> !excluded.contains(node.value()))
                 .forEach(node -> pendingStatuses.put(
                         node.value(),
                         node.equals(replica.self())

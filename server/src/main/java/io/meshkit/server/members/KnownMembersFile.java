@@ -52,13 +52,14 @@ final class KnownMembersFile {
         }
     }
 
-    /** Writes the file. It is not created as long as the node's configuration lists all the members. */
+    /** Writes the file. It is not created as long as the node's configuration is enough to find the other members. */
     void save(List<Member> members) {
         if (members.isEmpty() || members.equals(lastSavedMembers)) {
             return;
         }
         lastSavedMembers = members;
-        if (configuredMembers.containsAll(members) && !Files.exists(file)) {
+        boolean hasShrunkToOne = members.size() == 1 && configuredMembers.size() > 1;
+        if (configuredMembers.containsAll(members) && !hasShrunkToOne && !Files.exists(file)) {
             return;
         }
         try {

@@ -113,7 +113,11 @@ public final class MemberChanges {
                 NodeId leavingNode = MemberRequests.parseNodeId(
                         "replaced", request.getReplace().getReplaced());
                 yield startExclusively("replace", joiningMember.id(), leavingNode, () -> {
-                    requireRemovable(leavingNode, replica.membership());
+                    boolean isRepeated =
+                            isRemoved(leavingNode) && replica.membership().contains(joiningMember.id());
+                    if (!isRepeated) {
+                        requireRemovable(leavingNode);
+                    }
                     add(requester, joiningMember);
                     remove(requester, leavingNode, request.getReplace().getForce());
                 });
@@ -134,7 +138,7 @@ public final class MemberChanges {
                         ErrorCode.PRECONDITION_FAILED,
                         "a change of members is in progress: " + latestChange.getKind() + " " + latestChange.getNode()
                                 + ", " + latestChange.getPhase(),
-                        "wait for it to finish; see: omnirelay quorum members list");
+                        "wait for it to finish, or stop a node that cannot catch up; see: omnirelay quorum members list");
             }
             changeInProgress = completion;
             latestChange = QuorumChange.newBuilder()
@@ -174,7 +178,7 @@ public final class MemberChanges {
             recordState(requester, joiningMember, State.MEMBER);
             return;
         }
-        MemberRequests.requireFreeAddresses(joiningMember, membership);
+        MemberRequests.requireFreeAddresses(joiningMember, Roster.of(replica).members());
         requireNewId(joiningMember.id());
         requireReachable(joiningMember);
         recordState(requester, joiningMember, State.JOINING);
@@ -247,6 +251,12 @@ public final class MemberChanges {
     private void requireNewId(NodeId id) {
         Optional<QuorumMemberRecord> formerRecord =
                 memberRecords.find(id).filter(record -> record.getState() != State.JOINING);
+        if (formerRecord.isPresent() && formerRecord.get().getState() == State.MEMBER) {
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    id + " is already a member, and is being repaired",
+                    "start it, and it rejoins automatically; its log says what it is waiting for");
+        }
         if (formerRecord.isPresent()) {
             throw RegistryException.of(
                     ErrorCode.ALREADY_EXISTS,
@@ -258,24 +268,32 @@ public final class MemberChanges {
     private void remove(Requester requester, NodeId leavingNode, boolean force) {
         setPhase("leaving", "");
         Membership membership = stableMembership();
-        Optional<QuorumMemberRecord> storedRecord = memberRecords.find(leavingNode);
-        if (!membership.contains(leavingNode)
-                && storedRecord
-                        .map(QuorumMemberRecord::getState)
-                        .filter(state -> state == State.LEAVING || state == State.REMOVED)
-                        .isPresent()) {
-            // An earlier attempt already removed it from the Raft configuration; only its record may be outdated.
-            recordState(requester, directory.find(leavingNode), storedRecord.get(), State.REMOVED);
+        if (isRemoved(leavingNode) && !membership.contains(leavingNode)) {
             return;
         }
-        Member member = requireRemovable(leavingNode, membership);
+        Member member = requireRemovable(leavingNode);
         if (!force) {
             issuerGuard.requireAnotherIssuer(leavingNode);
         }
+        if (membership.contains(leavingNode)) {
+            removeFromConfiguration(requester, member, membership);
+        }
+        recordState(requester, member, State.REMOVED);
+        LOG.info("{} is no longer a member", leavingNode);
+    }
+
+    private boolean isRemoved(NodeId node) {
+        return memberRecords
+                .find(node)
+                .filter(record -> record.getState() == State.REMOVED)
+                .isPresent();
+    }
+
+    private void removeFromConfiguration(Requester requester, Member member, Membership membership) {
         recordState(requester, member, State.LEAVING);
         try {
             Waits.await(
-                    replica.changeMembers(membership, membership.membersWithout(leavingNode)),
+                    replica.changeMembers(membership, membership.membersWithout(member.id())),
                     MemberRequests.NO_DEADLINE);
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.PRECONDITION_FAILED) {
@@ -283,29 +301,36 @@ public final class MemberChanges {
             }
             throw e;
         }
-        recordState(requester, member, State.REMOVED);
-        LOG.info("{} is no longer a member", leavingNode);
     }
 
-    // Removes a member that has lost its data. Its record stays MEMBER, so that it can rejoin under its id.
-
-    void removeForRejoin(Requester requester, Member member) {
+    /**
+     * Takes a member that has lost its data out of the Raft configuration. Its record stays MEMBER, so that it stays on
+     * the roster and can rejoin under its id.
+     */
+    void removeForRejoin(Requester requester, NodeId id) {
         setPhase("leaving", "");
         Membership membership = stableMembership();
-        requireMajorityWithout(member.id(), membership);
+        Member member = membership.find(id).orElse(null);
+        if (member == null) {
+            // It has lost its data again during a repair. A new log entry gives this attempt a higher index than the
+            // last.
+            memberRecords
+                    .find(id)
+                    .ifPresent(record -> recordState(requester, QuorumMembers.toMember(record), record.getState()));
+            return;
+        }
+        requireMajorityWithout(id, membership.voters());
         recordState(requester, member, State.MEMBER);
         Waits.await(
                 replica.changeMembers(membership, membership.membersWithout(member.id())), MemberRequests.NO_DEADLINE);
-        LOG.warn(
-                "{} has lost its data: it was removed from the quorum so that it can rejoin as a new" + " member",
-                member.id());
+        LOG.warn("{} has lost its data: it has no vote until it has copied the data again", member.id());
     }
 
     void addAfterRejoin(Requester requester, Member member) {
         setPhase("joining", "");
         Membership membership = stableMembership();
         if (!membership.contains(member.id())) {
-            MemberRequests.requireFreeAddresses(member, membership);
+            MemberRequests.requireFreeAddresses(member, membership.members());
             requireReachable(member);
             Waits.await(replica.changeMembers(membership, membership.membersWith(member)), MemberRequests.NO_DEADLINE);
         }
@@ -313,11 +338,11 @@ public final class MemberChanges {
         LOG.info("{} has rejoined with the other members' data, and votes", member.id());
     }
 
-    private Member requireRemovable(NodeId leavingNode, Membership membership) {
-        Member member = membership
-                .find(leavingNode)
+    private Member requireRemovable(NodeId leavingNode) {
+        Roster roster = Roster.of(replica);
+        Member member = roster.find(leavingNode)
                 .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.NOT_FOUND, leavingNode + " is no member", "one of " + membership.ids()));
+                        ErrorCode.NOT_FOUND, leavingNode + " is no member", "one of " + roster.ids()));
         if (leavingNode.equals(replica.self())) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
@@ -325,17 +350,23 @@ public final class MemberChanges {
                     "transfer leadership first: omnirelay quorum transfer-leadership");
         }
         if (member.role() == Member.Role.VOTER) {
-            requireMajorityWithout(leavingNode, membership);
+            requireMajorityWithout(leavingNode, roster.permanentMembers());
         }
         return member;
     }
 
-    /** Checks that a majority of the remaining voters is reachable. */
-    private void requireMajorityWithout(NodeId leavingNode, Membership membership) {
-        List<NodeId> remainingVoters = membership.voterIdsExcept(leavingNode);
+    /** Checks that a majority of the remaining members votes and is reachable. */
+    private void requireMajorityWithout(NodeId leavingNode, List<Member> members) {
+        List<Member> remainingMembers = members.stream()
+                .filter(member -> !member.id().equals(leavingNode))
+                .toList();
+        List<NodeId> remainingVoters = remainingMembers.stream().map(Member::id).toList();
         List<NodeId> unreachable = new ArrayList<>();
-        List<CompletableFuture<Boolean>> probes =
-                remainingVoters.stream().map(this::isReachable).toList();
+        List<CompletableFuture<Boolean>> probes = remainingMembers.stream()
+                .map(member -> member.role() == Member.Role.VOTER
+                        ? isReachable(member.id())
+                        : CompletableFuture.completedFuture(false))
+                .toList();
         for (int i = 0; i < remainingVoters.size(); i++) {
             if (!probes.get(i).join()) {
                 unreachable.add(remainingVoters.get(i));
@@ -345,7 +376,7 @@ public final class MemberChanges {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     "without " + leavingNode + " the quorum would have no majority: " + unreachable + " of "
-                            + remainingVoters + " do not answer",
+                            + remainingVoters + " do not answer or are being repaired",
                     "start them, or remove those instead, one after the other");
         }
     }
@@ -370,19 +401,6 @@ public final class MemberChanges {
 
     private void recordState(Requester requester, Member member, State state) {
         memberRecords.write(requester.principal(), requester.options(), QuorumMembers.toRecord(member, state));
-    }
-
-    private void recordState(
-            Requester requester, Optional<Member> knownMember, QuorumMemberRecord storedRecord, State state) {
-        memberRecords.write(
-                requester.principal(),
-                requester.options(),
-                knownMember
-                        .map(member -> QuorumMembers.toRecord(member, state))
-                        .orElseGet(() -> storedRecord.toBuilder()
-                                .clearMeta()
-                                .setState(state)
-                                .build()));
     }
 
     /** Returns a slightly earlier deadline, which leaves time to send the response. */

@@ -15,9 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the ids of Raft members to network addresses. It consults, in this order: the Raft configuration (or the
- * configuration file while there is none, as during a join), the members that other nodes have reported, the
- * configuration file, and the members saved on disk in the {@link KnownMembersFile}. Thread-safe, except where noted.
+ * Resolves the ids of Raft members to network addresses. It consults, in this order: the Raft configuration, the
+ * members that other nodes have reported, the configuration file, the rest of the {@link Roster},
+ * and the members saved on disk in the {@link KnownMembersFile}. Thread-safe, except where noted.
  */
 public final class MemberDirectory {
     private final ServerConfig config;
@@ -40,7 +40,8 @@ public final class MemberDirectory {
     /** Saves the current members to the {@link KnownMembersFile} if they have changed. Not thread-safe. */
     void saveKnownMembers() {
         Replica attachedReplica = replica;
-        if (attachedReplica != null) {
+        // A member that is rejoining passes through old configurations while it catches up.
+        if (attachedReplica != null && attachedReplica.removalIndex().isEmpty()) {
             file.save(attachedReplica.membership().members());
         }
     }
@@ -53,26 +54,28 @@ public final class MemberDirectory {
         });
     }
 
-    /** Returns the members of the Raft configuration or, before there is one, those of the configuration file. */
+    /** Returns the {@link Roster} or, before there is a Raft configuration, the members of the configuration file. */
     public List<Member> members() {
         Replica attachedReplica = replica;
-        if (attachedReplica != null) {
-            List<Member> members = attachedReplica.membership().members();
-            if (!members.isEmpty()) {
-                return members;
-            }
-        }
-        return config.members().stream().map(QuorumMembers::toMember).toList();
+        return attachedReplica == null || attachedReplica.membership().members().isEmpty()
+                ? config.members().stream().map(QuorumMembers::toMember).toList()
+                : Roster.of(attachedReplica).members();
+    }
+
+    /** Returns true if this node was the only member when it last ran. */
+    public boolean wasOnlyMember() {
+        return savedMembers.isEmpty()
+                ? otherNodes().isEmpty()
+                : savedMembers.stream().allMatch(member -> member.id().value().equals(config.node()));
     }
 
     public Optional<Member> find(NodeId id) {
-        for (Member member : members()) {
-            if (member.id().equals(id)) {
-                return Optional.of(member);
-            }
-        }
-        return Optional.ofNullable(reportedMembers.get(id))
+        // Calls to a voter must not depend on the store, which may be on a disk that hangs.
+        Optional<Replica> source = Optional.ofNullable(replica);
+        return source.flatMap(attached -> attached.membership().find(id))
+                .or(() -> Optional.ofNullable(reportedMembers.get(id)))
                 .or(() -> findInConfigFile(id))
+                .or(() -> source.flatMap(attached -> Roster.of(attached).find(id)))
                 .or(() -> savedMembers.stream()
                         .filter(member -> member.id().equals(id))
                         .findFirst());

@@ -12,6 +12,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
+import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.QuorumMember;
@@ -37,6 +38,7 @@ public final class MemberRejoin implements AutoCloseable {
     private static final long RPC_TIMEOUT_MS = 1_000;
     private static final long REJOIN_TIMEOUT_MS = 10_000;
     private static final long RETRY_DELAY_MS = 1_000;
+    private static final long NOT_REMOVED_YET = 0;
 
     /** How often a waiting member logs that it waits. */
     private static final long LOG_INTERVAL_MS = 30_000;
@@ -45,6 +47,17 @@ public final class MemberRejoin implements AutoCloseable {
     private final MemberCalls calls;
     private final QuorumMember self;
     private volatile boolean closed;
+    private String loggedReason = "";
+    private long loggedNanos;
+
+    /** What a member needs before it gives up its place in the Raft configuration. */
+    public interface Preconditions {
+        /** Fails the start if no other member has the data. */
+        void requireOtherMembers(String dataLossReason) throws StartupException;
+
+        /** Returns what this node lacks in order to copy the data, with the remedy. Called before each attempt. */
+        Optional<String> findObstacle() throws StartupException, IOException;
+    }
 
     private MemberRejoin(MemberDirectory memberDirectory, MemberCalls calls, ReplicaConfig config) {
         this.memberDirectory = memberDirectory;
@@ -56,11 +69,10 @@ public final class MemberRejoin implements AutoCloseable {
      * Called before the replica starts. If data was lost, blocks until the leader has removed this member, and then
      * resets the local state.
      *
-     * @param whileWaiting runs before each removal request
      * @throws StartupException if the member cannot rejoin; nothing was changed
      */
     public static void checkData(
-            ReplicaConfig config, MemberDirectory memberDirectory, MemberCalls calls, Runnable whileWaiting)
+            ReplicaConfig config, MemberDirectory memberDirectory, MemberCalls calls, Preconditions preconditions)
             throws StartupException {
         MemberRejoin rejoin = new MemberRejoin(memberDirectory, calls, config);
         try {
@@ -69,24 +81,19 @@ public final class MemberRejoin implements AutoCloseable {
                 dataLossReason = rejoin.detectWipedDirectory(config);
             }
             if (dataLossReason.isPresent()) {
-                if (memberDirectory.otherNodes().isEmpty()) {
-                    throw new StartupException(
-                            dataLossReason.get() + ", and " + config.self()
-                                    + " is the only member: no other node has its data",
-                            "recover it from a backup or from a copy of its directory: omnirelay quorum recover");
-                }
+                preconditions.requireOtherMembers(dataLossReason.get());
                 LOG.warn(
                         "{} has lost its Raft state: {}. It will rejoin and copy the data from the other members as"
                                 + " soon as a majority of them is serving",
                         config.self(),
                         dataLossReason.get());
-                long removalIndex = rejoin.awaitRemoval(whileWaiting);
+                long removalIndex = rejoin.awaitRemoval(preconditions);
                 LostData.reset(config, removalIndex);
             }
         } catch (IOException e) {
             throw new StartupException(
-                    "the data directory cannot be used: " + e.getMessage(),
-                    "check the disk and the directory's" + " owner",
+                    "the data directory cannot be used: " + FileProblem.describe(e),
+                    "check the disk and the directory's owner, and start the node again",
                     e);
         }
     }
@@ -132,48 +139,44 @@ public final class MemberRejoin implements AutoCloseable {
         }
     }
 
-    private long awaitRemoval(Runnable whileWaiting) throws StartupException {
-        long nextLogNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOG_INTERVAL_MS);
-        boolean lostMajorityLogged = false;
-        while (true) {
-            whileWaiting.run();
+    private long awaitRemoval(Preconditions preconditions) throws StartupException, IOException {
+        do {
+            Optional<String> obstacle = preconditions.findObstacle();
+            String reason;
             try {
-                // The index 0 requests the removal.
-                return sendRejoinRequest(0);
+                NodeId leader = findLeader();
+                if (obstacle.isEmpty()) {
+                    return sendRejoinRequest(leader, NOT_REMOVED_YET);
+                }
+                reason = obstacle.get();
             } catch (RegistryException e) {
                 requireAllowed(e);
-                Optional<String> lostMajority = announceNoData().stream()
-                        .flatMap(reply -> reply.lostMajority().stream())
-                        .findFirst();
-                boolean isLogDue = System.nanoTime() - nextLogNanos > 0;
-                if (lostMajority.isPresent() && (isLogDue || !lostMajorityLogged)) {
-                    LOG.error("{} cannot rejoin: {}", self.getNode(), lostMajority.get());
-                } else if (isLogDue) {
-                    LOG.warn(
-                            "{} is still waiting for the other members to remove it and add it again: {}. If a majority"
-                                    + " of the members has lost its data, waiting does not help: rebuild the quorum"
-                                    + " with omnirelay quorum recover",
-                            self.getNode(),
-                            e.getMessage());
-                }
-                lostMajorityLogged = lostMajority.isPresent();
-                if (isLogDue) {
-                    nextLogNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOG_INTERVAL_MS);
-                }
+                reason = String.valueOf(e.getMessage());
             }
-            if (!pause()) {
-                throw new StartupException("interrupted while waiting for the other members", "start it again");
-            }
+            logWaiting(announceNoData().stream()
+                    .flatMap(reply -> reply.lostMajority().stream())
+                    .findFirst()
+                    .orElse(reason));
+        } while (pause());
+        throw new StartupException("interrupted while waiting for the other members", "start it again");
+    }
+
+    /** Logs a new reason at once, and repeats an unchanged one at intervals. */
+    private void logWaiting(String reason) {
+        long nowNanos = System.nanoTime();
+        if (!reason.equals(loggedReason) || nowNanos - loggedNanos > TimeUnit.MILLISECONDS.toNanos(LOG_INTERVAL_MS)) {
+            LOG.warn("{} is still waiting to rejoin: {}", self.getNode(), reason);
+            loggedReason = reason;
+            loggedNanos = nowNanos;
         }
     }
 
     /**
      * Asks the leader to remove this member or to add it again, and returns the log index of the removal.
      *
-     * @param removalIndex 0 to request the removal, or its log index to request readmission
+     * @param removalIndex {@link #NOT_REMOVED_YET} to request the removal, or its log index to request readmission
      */
-    private long sendRejoinRequest(long removalIndex) {
-        NodeId leader = findLeader();
+    private long sendRejoinRequest(NodeId leader, long removalIndex) {
         ReturnRequest request = ReturnRequest.newBuilder()
                 .setAbsentSince(removalIndex)
                 .setSelf(self)
@@ -182,20 +185,33 @@ public final class MemberRejoin implements AutoCloseable {
         return Waits.await(response, Deadline.inMs(REJOIN_TIMEOUT_MS)).getAbsentSince();
     }
 
-    private NodeId findLeader() {
+    /**
+     * Asks the other members for their leader.
+     *
+     * @throws StartupException if an operator has removed this member
+     */
+    private NodeId findLeader() throws StartupException {
+        List<String> failures = new ArrayList<>();
         for (NodeId node : memberDirectory.otherNodes()) {
             try {
                 MembersResponse response =
                         Waits.await(calls.members(node, RPC_TIMEOUT_MS), Deadline.inMs(RPC_TIMEOUT_MS));
+                MemberWatch.requireNotRemoved(new NodeId(self.getNode()), response);
                 memberDirectory.addReportedMembers(response.getMembersList());
                 if (!response.getLeader().isEmpty() && !response.getLeader().equals(self.getNode())) {
                     return new NodeId(response.getLeader());
                 }
             } catch (RegistryException e) {
-                LOG.debug("failed to ask {} for the leader: {}", node, e.getMessage());
+                failures.add(node + " does not answer (" + e.getMessage() + ")");
             }
         }
-        throw RegistryException.of(ErrorCode.NO_LEADER, "no other member knows of a leader", "start the others");
+        String reason = failures.isEmpty()
+                ? "the other members answer, but have no leader"
+                : String.join(", and ", failures)
+                        + ". Start the members that are down, or check the network. If omnirelay"
+                        + " quorum status shows that they serve, check this node's certificate. If they have lost their data too,"
+                        + " see \"A lost majority\" in docs/operations/recovery.md";
+        throw RegistryException.of(ErrorCode.NO_LEADER, reason, "see: omnirelay quorum status");
     }
 
     /** Called after the replica has started. If this member is rejoining, requests readmission until that succeeds. */
@@ -213,9 +229,15 @@ public final class MemberRejoin implements AutoCloseable {
                 pendingRemovalIndex.isPresent() && !closed;
                 pendingRemovalIndex = replica.removalIndex()) {
             try {
-                sendRejoinRequest(pendingRemovalIndex.get());
+                sendRejoinRequest(findLeader(), pendingRemovalIndex.get());
             } catch (RegistryException e) {
-                LOG.info("{} has not been added to the quorum yet: {}", self.getNode(), e.getMessage());
+                logWaiting(
+                        e.code() == ErrorCode.DEADLINE_EXCEEDED
+                                ? "it has not caught up with the leader yet"
+                                : String.valueOf(e.getMessage()));
+            } catch (StartupException removed) {
+                // MemberWatch learns of the removal too, and stops the node.
+                return;
             }
             pause();
         }

@@ -5,12 +5,12 @@ import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
-import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
+import java.util.List;
 
 /** Validates requests to add, replace or remove a Raft member, and converts them to Raft's types. */
 final class MemberRequests {
@@ -53,14 +53,14 @@ final class MemberRequests {
         }
     }
 
-    static void requireFreeAddresses(Member joiningMember, Membership membership) {
-        for (Member member : membership.members()) {
+    static void requireFreeAddresses(Member joiningMember, List<Member> members) {
+        for (Member member : members) {
             boolean taken = member.address().equals(joiningMember.address())
                     || (!member.addresses().node().isEmpty()
                             && member.addresses()
                                     .node()
                                     .equals(joiningMember.addresses().node()));
-            if (taken) {
+            if (taken && !member.id().equals(joiningMember.id())) {
                 throw RegistryException.of(
                         ErrorCode.ALREADY_EXISTS,
                         "the address of " + joiningMember.id() + " is that of " + member.id(),

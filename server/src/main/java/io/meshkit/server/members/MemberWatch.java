@@ -98,7 +98,7 @@ public final class MemberWatch implements AutoCloseable {
                 "name a running member in members, with a Raft certificate of its CA for this node");
     }
 
-    private static void requireNotRemoved(NodeId self, MembersResponse response) throws StartupException {
+    static void requireNotRemoved(NodeId self, MembersResponse response) throws StartupException {
         if (response.hasAsker() && response.getAsker().getState() == State.REMOVED) {
             // The response's "asker" field is the other member's record of this node.
             throw StartupException.removed(self);

@@ -61,6 +61,17 @@ public final class QuorumMembers {
                 new MemberAddresses(member.getHttpsAddress(), member.getGrpcAddress(), member.getNodeAddress()));
     }
 
+    /** Converts the record of a member that has no vote. */
+    static Member toMember(QuorumMemberRecord record) {
+        Matcher raft = parseAddress("raftAddress", record.getRaftAddress());
+        return new Member(
+                new NodeId(record.getNode()),
+                host(raft),
+                Integer.parseInt(raft.group(2)),
+                Member.Role.LISTENER,
+                new MemberAddresses(record.getHttpsAddress(), record.getGrpcAddress(), record.getNodeAddress()));
+    }
+
     private static Matcher parseAddress(String field, String text) {
         Matcher matcher = ADDRESS.matcher(text);
         if (!matcher.matches()

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
  * The Raft leader's side of rejoining a member that has lost its data. The member is first removed from the Raft
  * configuration, so that nothing relies on its earlier votes and acknowledgements, and then added like a new one.
  *
- * <p>The protocol's field {@code absentSince} is the log index of that removal. The member sends 0 to request the
+ * <p>The protocol's field {@code absentSince} is a log index at which that removal is committed.
+ * The member sends 0 to request the
  * removal and receives the index, which it then sends back to request readmission. It repeats each request until it
  * succeeds. Thread-safe; blocks.
  */
@@ -47,26 +48,15 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
                     "this node lags behind the log index that" + " " + id + " was given",
                     "ask the leader");
         }
-        // Step 1 removes the member, and step 2 adds it again. startExclusively allows one membership change at a time;
-        // "return" labels the change, and null means that no other member is replaced.
-        if (existingMember.isPresent() && request.getAbsentSince() == 0) {
-            await(
-                    changes.startExclusively(
-                            "return", id, null, () -> changes.removeForRejoin(requester, existingMember.get())),
-                    deadline);
-        } else if (existingMember.isEmpty() && request.getAbsentSince() > 0) {
+        long absentSince = request.getAbsentSince();
+        if (absentSince == 0) {
+            runStep(id, () -> changes.removeForRejoin(requester, id), deadline);
+            absentSince = committedRemovalIndex(id);
+        } else if (existingMember.isEmpty()) {
             Member rejoiningMember = QuorumMembers.toMember(request.getSelf());
-            await(
-                    changes.startExclusively(
-                            "return", id, null, () -> changes.addAfterRejoin(requester, rejoiningMember)),
-                    deadline);
-            return ReturnResponse.newBuilder()
-                    .setAbsentSince(request.getAbsentSince())
-                    .build();
+            runStep(id, () -> changes.addAfterRejoin(requester, rejoiningMember), deadline);
         }
-        return ReturnResponse.newBuilder()
-                .setAbsentSince(request.getAbsentSince() > 0 ? request.getAbsentSince() : committedRemovalIndex(id))
-                .build();
+        return ReturnResponse.newBuilder().setAbsentSince(absentSince).build();
     }
 
     private void requireNotRemoved(NodeId id) {
@@ -82,20 +72,28 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
         }
     }
 
-    /** Returns the log index of the committed configuration that lacks the member. Throws if there is none yet. */
+    /** Returns a committed log index at which the configuration lacks the member. Throws if there is none yet. */
     private long committedRemovalIndex(NodeId id) {
+        long committedIndex = replica.status().committedIndex();
         Membership membership = replica.membership();
-        if (membership.contains(id)
-                || membership.changing()
-                || membership.logIndex() > replica.status().committedIndex()) {
+        if (membership.contains(id) || membership.changing() || membership.logIndex() > committedIndex) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED, "the members are being changed", "try again in a moment");
         }
-        return membership.logIndex();
+        return committedIndex;
     }
 
-    /** Waits for the change until the deadline. After a timeout the change continues, and the member retries. */
-    private static void await(CompletableFuture<Void> change, Deadline deadline) {
+    /** Runs a change and waits until the deadline. After a timeout the change continues, and the member retries. */
+    private void runStep(NodeId id, Runnable step, Deadline deadline) {
+        CompletableFuture<Void> change = changes.startExclusively(
+                "return",
+                id,
+                /* replaced= */ null,
+                () -> {
+                    // An operator may have removed the member since the request arrived.
+                    requireNotRemoved(id);
+                    step.run();
+                });
         Waits.await(change, MemberChanges.waitDeadline(deadline));
     }
 }

@@ -72,7 +72,7 @@ public final class Upgrades {
     /** Returns the highest level that all members support, or throws if it is not above the current one. */
     private int commonLevel(int currentLevel) {
         Map<NodeId, CompletableFuture<MembersResponse>> calls = new LinkedHashMap<>();
-        for (Member member : replica.membership().members()) {
+        for (Member member : Roster.of(replica).members()) {
             if (!member.id().equals(replica.self())) {
                 calls.put(member.id(), queryMember.apply(member.id(), RPC_TIMEOUT_MS));
             }

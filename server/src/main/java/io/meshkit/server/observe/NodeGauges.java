@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaStatus;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.members.Roster;
 import io.meshkit.server.rpc.leader.ReadBarrier;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -45,6 +46,10 @@ public final class NodeGauges {
                     s -> s.role().equals(role) ? 1 : 0);
         }
         gauge(registry, "meshkit_raft_leader_known", () -> replica.leader().isPresent() ? 1 : 0);
+        gauge(
+                registry,
+                "meshkit_members_without_vote",
+                () -> Roster.of(replica).outside().size());
         gauge(registry, "meshkit_follower_read_rounds_total", barrier::followerRounds);
         gauge(
                 registry,

@@ -22,6 +22,9 @@ final class RaftFamilies {
             gauge("meshkit_raft_role", "1 for the node's current role, 0 for the others.")
                     .withLabels("role"),
             gauge("meshkit_raft_leader_known", "1 if the node knows a leader."),
+            gauge(
+                    "meshkit_members_without_vote",
+                    "The number of members that are joining, being repaired, or not completely removed."),
             gauge("meshkit_raft_term", "The Raft term; grows with every election, and survives restarts."),
             gauge("meshkit_raft_log_end_index", "Index of the last entry in the node's log."),
             gauge("meshkit_raft_committed_index", "Index of the last entry that the node knows to be committed."),

@@ -1,18 +1,17 @@
 package io.meshkit.server.repair;
 
 import com.codahale.metrics.MetricRegistry;
-import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.identity.DamagedCopies;
+import io.meshkit.server.members.MemberDirectory;
+import io.meshkit.server.members.MemberRejoin;
 import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * aside and rejoins by copying the data from the others, and it reports the damage to those members. If the disk needs
  * repairs too often, it keeps the member down instead.
  */
-public final class DamagedMember {
+public final class DamagedMember implements MemberRejoin.Preconditions {
 
     /** A disk that needs more repairs than this within a day is not used again. */
     static final int REPAIRS_PER_DAY_MAX = 5;
@@ -35,13 +34,15 @@ public final class DamagedMember {
 
     private final ReplicaConfig config;
     private final DamagedCopies damagedCopies;
-    private final Supplier<Set<NodeId>> otherMembers;
+    private final MemberDirectory members;
+    private final RepairAdvice advice;
     private final RepairCalls calls;
 
-    public DamagedMember(ReplicaConfig config, Supplier<Set<NodeId>> otherMembers, RepairCalls calls) {
+    public DamagedMember(ReplicaConfig config, MemberDirectory members, RepairAdvice advice, RepairCalls calls) {
         this.config = config;
         this.damagedCopies = new DamagedCopies(config.directory());
-        this.otherMembers = otherMembers;
+        this.members = members;
+        this.advice = advice;
         this.calls = calls;
     }
 
@@ -51,29 +52,43 @@ public final class DamagedMember {
      * @throws StartupException if this is the only member; then nothing is recorded
      */
     public void record(CorruptionException damage) throws StartupException, IOException {
-        if (otherMembers.get().isEmpty()) {
-            throw new StartupException(
-                    damage.getMessage() + ", and " + config.self() + " is the only member: no other node has its data",
-                    "check the disk, and recover from a backup: omnirelay quorum recover");
+        if (members.wasOnlyMember()) {
+            throw onlyMemberError(
+                    String.valueOf(damage.getMessage()), "check the disk, then " + advice.withoutOtherMembers(damage));
         }
         damagedCopies.recordDamage(String.valueOf(damage.getMessage()));
+        LOG.warn("the corrupted data will be set aside in {}", damagedCopies.location());
+    }
+
+    @Override
+    public void requireOtherMembers(String dataLossReason) throws StartupException {
+        if (members.wasOnlyMember()) {
+            throw onlyMemberError(dataLossReason, advice.withoutOtherMembers());
+        }
+    }
+
+    private StartupException onlyMemberError(String reason, String hint) {
+        return new StartupException(
+                reason + ", and " + config.self() + " is the only member: no other node has its data", hint);
     }
 
     /**
-     * Returns a task that reports the recorded damage, if any, to the other members. If the disk has failed too often,
-     * this method instead blocks and keeps reporting until the node is stopped.
+     * Also reports the recorded damage, if any, to the other members. If the disk has failed too often, this method
+     * blocks and keeps reporting until the node is stopped.
      */
-    public Runnable reporter() throws StartupException, IOException {
+    @Override
+    public Optional<String> findObstacle() throws StartupException, IOException {
         Optional<String> finding = damagedCopies.recordedDamage();
         if (finding.isEmpty()) {
-            return () -> {};
+            return advice.obstacleToRejoin();
         }
         DamageReport report = new DamageReport(config.self(), config.directory().toString(), finding.get(), calls);
         if (damagedCopies.countWithin(Duration.ofDays(1)) >= REPAIRS_PER_DAY_MAX) {
             reportUntilStopped(report);
         }
-        LOG.warn("the corrupted data will be set aside in {}", damagedCopies.location());
-        return () -> report.send(otherMembers.get(), REJOIN_NOTICE);
+        Optional<String> obstacle = advice.obstacleToRepair();
+        report.send(members.otherNodes(), obstacle.orElse(REJOIN_NOTICE));
+        return obstacle;
     }
 
     private void reportUntilStopped(DamageReport report) throws StartupException {
@@ -82,7 +97,7 @@ public final class DamagedMember {
         LOG.error("CORRUPTION: {}. {}", report.finding(), nextSteps);
         try {
             while (true) {
-                report.send(otherMembers.get(), nextSteps);
+                report.send(members.otherNodes(), nextSteps);
                 Thread.sleep(REPORT_INTERVAL_MS);
             }
         } catch (InterruptedException e) {

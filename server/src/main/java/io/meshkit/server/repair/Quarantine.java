@@ -1,5 +1,6 @@
 package io.meshkit.server.repair;
 
+import com.google.common.base.Suppliers;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ReportDamageResponse;
@@ -7,6 +8,7 @@ import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.disk.DiskProblems;
+import io.meshkit.server.members.Roster;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.CorruptionException;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +38,13 @@ public final class Quarantine {
 
     private final Replica replica;
     private final DiskProblems problems;
+    private final RepairAdvice advice;
     private final RepairCalls calls;
     /** True while this member may be about to discard its data, so that others must not count on its vote. */
     private volatile boolean isLeaving;
 
-    public Quarantine(Replica replica, DiskProblems problems, RepairCalls calls) {
+    public Quarantine(Replica replica, DiskProblems problems, RepairAdvice advice, RepairCalls calls) {
+        this.advice = advice;
         this.replica = replica;
         this.problems = problems;
         this.calls = calls;
@@ -65,32 +70,37 @@ public final class Quarantine {
 
     /**
      * Reports the damage and gives up the leadership. Blocks until the other available members are a majority that
-     * includes an intact copy, which is forever for the only member of a quorum.
+     * includes an intact copy, and this member has room for a new copy. That is forever for the only member of a quorum.
      */
     public void awaitMajorityWithoutSelf(CorruptionException damage) throws InterruptedException {
         DamageReport report =
                 new DamageReport(replica.self(), damage.file().toString(), String.valueOf(damage.getMessage()), calls);
         String nextSteps = DamagedMember.REJOIN_NOTICE;
+        // Computed once, because it may read the whole log.
+        Supplier<String> lastResort = Suppliers.memoize(() -> advice.withoutOtherMembers(damage));
         while (true) {
-            Membership members = replica.membership();
+            Roster roster = Roster.of(replica);
+            Membership members = roster.configuration();
             List<NodeId> otherVoters = members.voterIdsExcept(replica.self());
             if (replica.removalIndex().isPresent() || !members.contains(replica.self())) {
                 // This member is rejoining or was removed, so the others do not need its vote.
                 return;
             }
             problems.report(report.toDiskProblem(nextSteps));
+            Optional<String> obstacle = advice.obstacleToRepair();
             // Set the flag before querying the others. Otherwise two corrupted members could each count on the other's
             // vote, and both stop.
-            isLeaving = true;
+            isLeaving = obstacle.isEmpty();
             Map<NodeId, ReportDamageResponse> responses = report.send(otherVoters, nextSteps);
             responses.values().removeIf(ReportDamageResponse::getUnavailable);
             Optional<NodeId> intactMember = responses.entrySet().stream()
                     .filter(entry -> !entry.getValue().getCorrupted())
                     .map(Map.Entry::getKey)
                     .findFirst();
-            boolean mayLeave = intactMember.isPresent()
+            boolean isSpare = intactMember.isPresent()
                     && !members.changing()
-                    && responses.size() > members.voters().size() / 2;
+                    && responses.size() > roster.permanentMembers().size() / 2;
+            boolean mayLeave = isSpare && obstacle.isEmpty();
             isLeaving = mayLeave;
             if (replica.isLeader()) {
                 intactMember.ifPresent(this::transferTo);
@@ -98,7 +108,9 @@ public final class Quarantine {
             if (mayLeave) {
                 return;
             }
-            String updatedSteps = describeNextSteps(otherVoters, intactMember);
+            String updatedSteps = isSpare
+                    ? "The member refuses calls, but still votes. " + obstacle.orElseThrow()
+                    : describeNextSteps(roster, intactMember, lastResort);
             if (!updatedSteps.equals(nextSteps)) {
                 LOG.error("CORRUPTION: {}. {}", report.finding(), updatedSteps);
                 nextSteps = updatedSteps;
@@ -108,16 +120,23 @@ public final class Quarantine {
         }
     }
 
-    private static String describeNextSteps(List<NodeId> otherVoters, Optional<NodeId> intactMember) {
-        if (otherVoters.isEmpty()) {
-            return "The member refuses calls, and no other member has its data. Stop it, check its disk, and recover from a"
-                    + " backup with omnirelay quorum recover";
+    /** Returns the advice for a member that the others cannot do without. */
+    private static String describeNextSteps(Roster roster, Optional<NodeId> intactMember, Supplier<String> lastResort) {
+        if (roster.configuration().voters().size() == 1) {
+            return "The member refuses calls, and no other member has its data. Stop it, check its disk, then "
+                    + lastResort.get();
         }
-        return "The member refuses calls, but still votes because the others need it for a majority. "
-                + (intactMember.isPresent()
-                        ? "Start any member that is down, and it replaces its data automatically"
-                        : "No member with sound data answers: start one, or recover from a backup with omnirelay"
-                                + " quorum recover");
+        String situation = "The member refuses calls, but still votes because the others need it for a majority. ";
+        if (intactMember.isEmpty()) {
+            return situation
+                    + "No member with sound data answers, so start one. Only if none is left, stop this member and "
+                    + lastResort.get();
+        }
+        return situation
+                + (roster.permanentMembers().size() == 2
+                        ? "Add a third member"
+                        : "Start or replace any member that is down")
+                + ", and this one then replaces its data automatically";
     }
 
     private void transferTo(NodeId member) {

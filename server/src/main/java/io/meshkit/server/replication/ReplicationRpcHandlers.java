@@ -14,6 +14,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.members.QuorumMembers;
+import io.meshkit.server.members.Roster;
 import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.RequestPreprocessors;
 import io.meshkit.server.rpc.leader.ReadBarrier;
@@ -200,12 +201,12 @@ public record ReplicationRpcHandlers(
         return list.build();
     }
 
-    /** Returns the voters' addresses, or none if the membership is changing, or may be stale for lack of a leader. */
+    /** Returns the members' addresses, or none if the membership is changing, or may be stale for lack of a leader. */
     private List<NodeAddress> members() {
         Membership membership = replica.membership();
         return replica.leader().isEmpty() || membership.changing()
                 ? List.of()
-                : QuorumMembers.clientAddresses(membership.voters());
+                : QuorumMembers.clientAddresses(Roster.of(replica).permanentMembers());
     }
 
     private VerifyReplicationResponse verify(VerifyReplicationRequest request, Deadline deadline) {

@@ -165,7 +165,7 @@ public final class LeadershipTransfer {
         return voters.stream()
                 .filter(member -> member.value().equals(name))
                 .findFirst()
-                .orElseThrow(() -> invalid("node", "no member: " + name, "one of " + voters));
+                .orElseThrow(() -> invalid("node", name + " is not a voting member", "one of " + voters));
     }
 
     private record Candidate(NodeId member, boolean ready, long logEndIndex) {}

@@ -132,7 +132,10 @@ export function healthBanner() {
         Changes are refused, and this page may be out of date. ${details}</p>`;
     case 'unreachable':
       return html`<p class="problem banner"><b>No node answers.</b> This page may be out of date. Check your network, and run <code>omnirelay quorum status</code>.</p>`;
-    default:
-      return '';
+    default: {
+      const waiting = health.members.filter(member => member.membership === 'listener').map(member => member.node);
+      return health.state === 'healthy' && waiting.length
+        ? html`<p class="problem banner warning"><b>${waiting.join(', ')} cannot vote yet.</b> ${margin()} ${details}</p>` : '';
+    }
   }
 }

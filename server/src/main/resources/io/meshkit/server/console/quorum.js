@@ -47,6 +47,9 @@ function state(member, status, known, ahead) {
   if (health.lost.includes(member.node)) {
     return html`<span class="bad">unreachable</span>`;
   }
+  if (member.membership === 'listener') {
+    return html`<span class="bad">no vote: joining or being repaired</span>`;
+  }
   if (known?.problem && !known.unasked) {
     return html`<span class="bad">does not answer</span>`;
   }

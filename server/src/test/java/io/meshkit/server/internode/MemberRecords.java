@@ -90,7 +90,10 @@ public final class MemberRecords {
         apply(Commands.wrapAsSystem(
                 NoteMemberRequest.newBuilder()
                         .setOptions(MutationOptions.getDefaultInstance())
-                        .setMember(QuorumMemberRecord.newBuilder().setNode(node).setState(state))
+                        .setMember(QuorumMemberRecord.newBuilder()
+                                .setNode(node)
+                                .setState(state)
+                                .setRaftAddress(node + ":9442"))
                         .build(),
                 "root"));
     }

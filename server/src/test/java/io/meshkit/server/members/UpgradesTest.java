@@ -16,6 +16,7 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.FinalizeUpgradeRequest;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.QuorumMemberRecord.State;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,16 @@ class UpgradesTest {
         try (StoreSnapshot view = replica.snapshot()) {
             return StateMeta.featureLevel(view);
         }
+    }
+
+    @Test
+    void memberThatIsBeingRepaired_mustAnswerToo_unlessItWasRemoved() {
+        var records = new io.meshkit.server.internode.MemberRecords(replica, "spiffe://test/node/");
+        records.note("fourth", State.MEMBER);
+        assertThatThrownBy(() -> finish(false)).hasMessageContaining("fourth does not answer");
+
+        records.note("fourth", State.REMOVED);
+        assertThat(finish(false).getFeatureLevel()).isEqualTo(FeatureLevel.NEWEST);
     }
 
     @Test

@@ -167,8 +167,11 @@ final class DamagedQuorum implements AutoCloseable {
     private boolean votes(String node) {
         return quorum.status(node)
                 .filter(GetQuorumStatusResponse::getReady)
-                .filter(status ->
-                        status.getMembersCount() == 3 && status.getTrouble().isEmpty())
+                .filter(status -> status.getMembersList().stream()
+                                        .filter(member -> member.getMembership().equals("follower"))
+                                        .count()
+                                == 3
+                        && status.getTrouble().isEmpty())
                 .isPresent();
     }
 

@@ -69,6 +69,31 @@ class RepairIT {
 
     @Test
     @Tag("nightly")
+    void damagedMember_withoutRoomForASecondCopy_keepsVoting() throws Exception {
+        try (DamagedQuorum damaged = new DamagedQuorum(directory)) {
+            TestQuorum quorum = damaged.quorum;
+            damaged.write(50);
+            quorum.stop("node-1");
+            quorum.startInJvm("node-1", "storage.free-bytes-min=" + (1L << 40));
+            quorum.awaitReady("node-1");
+            damaged.damageStore("node-1");
+            assertThat(damaged.passesScrub("node-1")).isFalse();
+
+            Await.every(100)
+                    .until(() -> damaged.corruption("node-2", "node-1")
+                            .filter(message -> message.contains("still votes") && message.contains("free disk space"))
+                            .isPresent());
+            assertThat(damaged.data("node-1").resolve("corrupted")).doesNotExist();
+
+            quorum.stop("node-1");
+            quorum.startInJvm("node-1");
+            damaged.awaitHealthy();
+            damaged.assertNothingLost();
+        }
+    }
+
+    @Test
+    @Tag("nightly")
     void memberThatCannotApplyAnEntry_keepsVoting_alsoAfterARestart() throws Exception {
         try (DamagedQuorum damaged = new DamagedQuorum(directory)) {
             TestQuorum quorum = damaged.quorum;

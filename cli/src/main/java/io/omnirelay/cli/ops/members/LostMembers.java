@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record LostMembers(List<String> nodes, boolean isMajorityLost) {
     private static final String REBUILD_HINT =
-            "Rebuild the quorum from the data of a remaining member, or from a backup";
+            "Rebuild the quorum from the data directory or backup that has the highest revision";
     private static final String RECOVER_COMMAND = "omnirelay quorum recover --from DIR --dry-run";
 
     public static LostMembers of(QuorumView view) {
@@ -42,7 +42,8 @@ public record LostMembers(List<String> nodes, boolean isMajorityLost) {
     public String hint() {
         return isMajorityLost
                 ? REBUILD_HINT + ": " + RECOVER_COMMAND
-                : "A member that has lost its data rejoins by itself while a majority of the members is serving.";
+                : "A member that has lost its data rejoins by itself while a majority of the members is serving."
+                        + " Its log says what it is waiting for.";
     }
 
     /** Returns a warning if the quorum has to be rebuilt. */

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.members;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.util.Timestamps;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Members that client.yaml does not list are called at the addresses that the others report. Not thread-safe.
  */
 public final class MemberPoll implements AutoCloseable {
+    /** How long a node still reports that it is ready after its last contact with a majority. */
+    private static final long READINESS_LAG_MS = 1_000;
+
     private final MeshKitClient configuredClient;
     private final Function<List<Endpoint>, MeshKitClient> clientFactory;
     private final Set<String> knownNodeIds;
@@ -79,7 +84,13 @@ public final class MemberPoll implements AutoCloseable {
 
     /** Polls with the user's timeout if there is one, and otherwise as {@link #confirmSilence} does. */
     public QuorumView poll(@Nullable Duration userTimeout, Duration defaultTimeout) {
-        return userTimeout != null ? poll(userTimeout) : confirmSilence(() -> poll(defaultTimeout));
+        QuorumView view = userTimeout != null ? poll(userTimeout) : confirmSilence(() -> poll(defaultTimeout));
+        if (view.ready() || !view.hasMajority()) {
+            return view;
+        }
+        // Only a minority is ready, and it may not have noticed yet that the others are gone.
+        Uninterruptibles.sleepUninterruptibly(READINESS_LAG_MS, TimeUnit.MILLISECONDS);
+        return poll(userTimeout != null ? userTimeout : defaultTimeout);
     }
 
     /**

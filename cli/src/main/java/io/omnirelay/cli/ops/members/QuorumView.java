@@ -134,9 +134,17 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
                         && nodeStatus.status().getRestoreInProgress());
     }
 
+    /**
+     * Returns true if any node is ready, which proves that a majority follows its leader. The other members of that
+     * majority need not be ready, or reachable from here.
+     */
+    public boolean hasMajority() {
+        return nodes.stream().anyMatch(NodeStatus::ready);
+    }
+
     /** Returns true if the quorum serves clients. */
     public boolean isServing() {
-        return ready() && !isRestoring();
+        return hasMajority() && !isRestoring();
     }
 
     /** Runs the health checks on the members that responded. */
@@ -178,7 +186,7 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
                 : (int) members.stream().filter(QuorumView::isVoter).count();
     }
 
-    static boolean isVoter(QuorumMember member) {
+    public static boolean isVoter(QuorumMember member) {
         // A listener is a non-voting member, like a learner in etcd.
         return !member.getMembership().equals("listener");
     }

@@ -207,10 +207,7 @@ public final class RollingRestart {
             return Optional.of(
                     member.getNode() + (isResponding(view, member.getNode()) ? " is not ready" : " does not answer"));
         }
-        // A listener is a non-voting member, like an etcd learner.
-        return member.getMembership().equals("listener")
-                ? Optional.of(member.getNode() + " has no vote yet")
-                : Optional.empty();
+        return !QuorumView.isVoter(member) ? Optional.of(member.getNode() + " has no vote yet") : Optional.empty();
     }
 
     /** Returns why the member's restart is not complete, or empty if its new process is serving. */
@@ -228,7 +225,7 @@ public final class RollingRestart {
 
     /** Transfers leadership while this member is still serving, so that stopping it causes no election. */
     private QuorumView transferLeadership(QuorumView view, String node, Duration timeout, Consumer<String> log) {
-        boolean hasOthers = view.members().size() > 1;
+        boolean hasOthers = view.voters() > 1;
         if (!view.leader().equals(node) || !hasOthers) {
             return view;
         }

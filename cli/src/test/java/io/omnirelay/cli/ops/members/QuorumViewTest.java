@@ -94,6 +94,16 @@ class QuorumViewTest {
     }
 
     @Test
+    void isServing_needsOnlyOneReadyMember() {
+        String[] members = {"node-1", "node-2", "node-3*"};
+        NodeStatus notReady = new NodeStatus("node-2", true, status("node-1", 4, 20, false, members), null);
+
+        assertThat(view(ready("node-1", "node-1", 4, 20, members), notReady).isServing())
+                .isTrue();
+        assertThat(view(silent("node-1", true), notReady).isServing()).isFalse();
+    }
+
+    @Test
     void listeners_haveNoVote() {
         NodeStatus one = ready("node-1", "node-1", 4, 20, "node-1", "node-2*");
 

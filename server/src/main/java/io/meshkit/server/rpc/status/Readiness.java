@@ -92,7 +92,10 @@ public final class Readiness {
         Optional<String> problem = diskProblem();
         if (problem.isPresent()) {
             throw RegistryException.of(
-                    ErrorCode.NO_QUORUM, problem.get(), "use another node; see: omnirelay quorum status");
+                    ErrorCode.NO_QUORUM,
+                    problem.get(),
+                    (replica.membership().voters().size() > 1 ? "use another node; " : "")
+                            + "see: omnirelay quorum status");
         }
         if (draining) {
             throw refusal(ErrorCode.NO_QUORUM, "this node is stopping");
