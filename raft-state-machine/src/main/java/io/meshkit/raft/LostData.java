@@ -23,9 +23,12 @@ public final class LostData {
 
     private LostData() {}
 
-    /** Rebuilds damaged or missing files that hold no data of their own. Must be called before {@link #detect}. */
-    public static void rebuildAuxiliaryFiles(ReplicaConfig config) throws StartupException, IOException {
-        DataDirectory.rebuildAuxiliaryFiles(config);
+    /**
+     * Rebuilds damaged or missing files that hold no data of their own, and forgets damage whose repair has not begun,
+     * so that the data is examined again. Must be called before {@link #detect}.
+     */
+    public static void prepare(ReplicaConfig config) throws StartupException, IOException {
+        DataDirectory.prepareForChecks(config);
     }
 
     /**

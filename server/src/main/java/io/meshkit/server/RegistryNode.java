@@ -152,7 +152,7 @@ final class RegistryNode implements AutoCloseable {
         startSequence.run("data directory", () -> {
             // At the first start after a disaster recovery, moves the former member's files aside.
             RecoveredDirectory.prepare(replicaConfig);
-            LostData.rebuildAuxiliaryFiles(replicaConfig);
+            LostData.prepare(replicaConfig);
             DamagedMember damagedMember = new DamagedMember(replicaConfig, memberLinks.directory(), advice, repairs);
             if (damage.isPresent()) {
                 damagedMember.record(damage.get());

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.quorum;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AddQuorumMemberRequest;
@@ -39,6 +41,7 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions("--consistency")
 final class MembersCommand {
     private static final long POLL_MS = 300;
+    private static final String REPEAT_HINT = "Repeat the command. It resumes where it stopped.";
 
     @ParentCommand
     QuorumCommand quorum;
@@ -98,18 +101,17 @@ final class MembersCommand {
             @Mixin AddressFlags address,
             @Mixin AuditFlags audit) {
         try (Session session = quorum.session()) {
-            return awaitChange(
+            return runChange(
                     session,
-                    session.call(
-                            QuorumServiceGrpc.getAddQuorumMemberMethod(),
-                            AddQuorumMemberRequest.newBuilder()
-                                    .setOptions(audit.options())
-                                    .setNode(node)
-                                    .setHttpsAddress(address.address(0))
-                                    .setGrpcAddress(address.address(1))
-                                    .setRaftAddress(address.address(2))
-                                    .setNodeAddress(address.address(3))
-                                    .build()));
+                    QuorumServiceGrpc.getAddQuorumMemberMethod(),
+                    AddQuorumMemberRequest.newBuilder()
+                            .setOptions(audit.options())
+                            .setNode(node)
+                            .setHttpsAddress(address.address(0))
+                            .setGrpcAddress(address.address(1))
+                            .setRaftAddress(address.address(2))
+                            .setNodeAddress(address.address(3))
+                            .build());
         }
     }
 
@@ -128,15 +130,14 @@ final class MembersCommand {
                     boolean yes) {
         requireYes(yes, "remove " + node);
         try (Session session = quorum.session()) {
-            return awaitChange(
+            return runChange(
                     session,
-                    session.call(
-                            QuorumServiceGrpc.getRemoveQuorumMemberMethod(),
-                            RemoveQuorumMemberRequest.newBuilder()
-                                    .setForce(force)
-                                    .setOptions(audit.options())
-                                    .setNode(node)
-                                    .build()));
+                    QuorumServiceGrpc.getRemoveQuorumMemberMethod(),
+                    RemoveQuorumMemberRequest.newBuilder()
+                            .setForce(force)
+                            .setOptions(audit.options())
+                            .setNode(node)
+                            .build());
         }
     }
 
@@ -154,20 +155,19 @@ final class MembersCommand {
                     boolean yes) {
         requireYes(yes, "replace " + replaced);
         try (Session session = quorum.session()) {
-            return awaitChange(
+            return runChange(
                     session,
-                    session.call(
-                            QuorumServiceGrpc.getReplaceQuorumMemberMethod(),
-                            ReplaceQuorumMemberRequest.newBuilder()
-                                    .setForce(force)
-                                    .setOptions(audit.options())
-                                    .setReplaced(replaced)
-                                    .setNode(node)
-                                    .setHttpsAddress(address.address(0))
-                                    .setGrpcAddress(address.address(1))
-                                    .setRaftAddress(address.address(2))
-                                    .setNodeAddress(address.address(3))
-                                    .build()));
+                    QuorumServiceGrpc.getReplaceQuorumMemberMethod(),
+                    ReplaceQuorumMemberRequest.newBuilder()
+                            .setForce(force)
+                            .setOptions(audit.options())
+                            .setReplaced(replaced)
+                            .setNode(node)
+                            .setHttpsAddress(address.address(0))
+                            .setGrpcAddress(address.address(1))
+                            .setRaftAddress(address.address(2))
+                            .setNodeAddress(address.address(3))
+                            .build());
         }
     }
 
@@ -177,6 +177,19 @@ final class MembersCommand {
                     ErrorCode.INVALID_REQUEST,
                     "not confirmed: " + action,
                     "A removal is permanent: confirm with --yes.");
+        }
+    }
+
+    private <Q extends Message> int runChange(
+            Session session, MethodDescriptor<Q, ChangeQuorumMembersResponse> method, Q request) {
+        try {
+            return awaitChange(session, session.call(method, request));
+        } catch (RegistryException e) {
+            // The usual hint is about request ids, which a change of members does not need.
+            throw e.code() == ErrorCode.LEADERSHIP_LOST
+                    ? new RegistryException(
+                            e.detail().toBuilder().setHint(REPEAT_HINT).build())
+                    : e;
         }
     }
 
@@ -190,7 +203,7 @@ final class MembersCommand {
                 throw RegistryException.of(
                         ErrorCode.LEADERSHIP_LOST,
                         "the leader no longer reports this change of members, so it may be incomplete",
-                        "Repeat the command. It resumes where it stopped.");
+                        REPEAT_HINT);
             }
         }
         if (change.getPhase().equals("done") && !change.getKind().equals("add")) {

@@ -23,6 +23,7 @@ import java.util.Optional;
  *
  * <pre>
  * corrupted        describes the damage; the member does not use its data while this file exists
+ * recheck          the repair has not begun, so the next start examines the data again
  * damaged/TIME/    the data directory as it was when damage was found at that time
  * </pre>
  *
@@ -31,6 +32,7 @@ import java.util.Optional;
 public final class DamagedCopies {
 
     private static final String MARKER_FILE = "corrupted";
+    private static final String RECHECK_FILE = "recheck";
     private static final String COPIES_DIRECTORY = "damaged";
 
     /**
@@ -67,7 +69,23 @@ public final class DamagedCopies {
     /** Durably writes the description to the marker file, unless that file already exists. */
     public void recordDamage(String description) throws IOException {
         if (!Files.exists(marker())) {
+            DurableFiles.replace(directory.resolve(RECHECK_FILE), "");
             DurableFiles.replace(marker(), description + "\n");
+        }
+    }
+
+    /** Makes the recorded damage final. Must be called before the member asks to leave the Raft configuration. */
+    public void confirmDamage() throws IOException {
+        if (Files.deleteIfExists(directory.resolve(RECHECK_FILE))) {
+            DurableFiles.sync(directory);
+        }
+    }
+
+    /** Forgets damage whose repair has not begun, because an operator may have put the missing files back. */
+    void forgetUnconfirmedDamage() throws IOException {
+        if (Files.exists(directory.resolve(RECHECK_FILE))) {
+            Files.deleteIfExists(marker());
+            Files.delete(directory.resolve(RECHECK_FILE));
         }
     }
 

@@ -142,12 +142,13 @@ public final class DataDirectory implements AutoCloseable {
         return new Identity(config.clusterId(), config.self(), phase, format);
     }
 
-    /** Rebuilds the damaged or missing {@link AuxiliaryFiles} of a directory that has data. */
-    public static void rebuildAuxiliaryFiles(ReplicaConfig config) throws StartupException, IOException {
+    /** See {@link LostData#prepare}. */
+    public static void prepareForChecks(ReplicaConfig config) throws StartupException, IOException {
         if (!isEmpty(config)) {
             Identity.requireSameCluster(config);
             try (FileChannel lock = lock(config.directory())) {
                 AuxiliaryFiles.rebuild(config.directory());
+                new DamagedCopies(config.directory()).forgetUnconfirmedDamage();
             }
         }
     }
@@ -202,7 +203,8 @@ public final class DataDirectory implements AutoCloseable {
             case READY, RETURNING ->
                 Files.isRegularFile(TermVoteFile.path(config))
                         ? Optional.empty()
-                        : Optional.of("the Raft log is missing from " + directory);
+                        : Optional.of("the Raft log is missing or incomplete: " + TermVoteFile.path(config)
+                                + " does not exist");
         };
     }
 

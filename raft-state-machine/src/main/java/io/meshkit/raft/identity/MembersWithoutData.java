@@ -3,6 +3,7 @@ package io.meshkit.raft.identity;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,8 +44,12 @@ public final class MembersWithoutData {
                 && nanoTime.getAsLong() - lastReportNanos < TimeUnit.MILLISECONDS.toNanos(REPORT_EXPIRY_MS);
     }
 
-    public List<NodeId> listIn(Membership membership) {
-        return membership.ids().stream().filter(this::contains).toList();
+    /** Includes the members that are outside the Raft configuration. */
+    public List<NodeId> list() {
+        return reportedNanos.keySet().stream()
+                .filter(this::contains)
+                .sorted(Comparator.comparing(NodeId::value))
+                .toList();
     }
 
     /** Returns a message for the operator if the voters that still have data are not a majority. */
@@ -55,9 +60,10 @@ public final class MembersWithoutData {
         if (votersWithoutData.isEmpty() || voters.size() - votersWithoutData.size() > voters.size() / 2) {
             return Optional.empty();
         }
-        return Optional.of(votersWithoutData.size() + " of " + voters.size() + " members have lost their data ("
+        return Optional.of(votersWithoutData.size() + " of " + voters.size() + " voting members have lost their data ("
                 + votersWithoutData.stream().map(NodeId::value).collect(Collectors.joining(", "))
-                + "), so the quorum cannot recover by itself; rebuild it with omnirelay quorum recover, from the"
+                + "), so the quorum cannot recover by itself. Put back any files that they are missing, and"
+                + " restart them. Otherwise rebuild it with omnirelay quorum recover, from the"
                 + " data directory or backup for which --dry-run shows the highest revision");
     }
 }

@@ -9,9 +9,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * was never acknowledged, so it is truncated. Or a store fetched from another member may be ahead of the log; the log
  * is then redundant and is removed.
  *
- * <p>Damaged files are removed if all their entries are already in the store. Any other inconsistency may mean that
+ * <p>Damaged entries are removed if they are already in the store. Any other inconsistency may mean that
  * acknowledged entries are lost, so startup fails.
  */
 public final class LogFiles {
@@ -102,6 +105,9 @@ public final class LogFiles {
     }
 
     private void repair(long committedIndex) throws StartupException, IOException {
+        if (committedIndex > appliedPosition.index()) {
+            dropDamagedAppliedEntries();
+        }
         SegmentEntries newestEntries = newestEntries();
         long intactIndex = Math.max(appliedPosition.index(), newestEntries == null ? -1 : newestEntries.next() - 1);
         if (intactIndex < committedIndex) {
@@ -138,6 +144,31 @@ public final class LogFiles {
                 removeAll("its entry there is of term " + term.getAsLong());
             }
         }
+    }
+
+    /** If the file that holds the store's position is damaged at or before it, keeps only the entries after it. */
+    private void dropDamagedAppliedEntries() throws IOException {
+        long nextIndex = appliedPosition.index() + 1;
+        List<SegmentFile> olderFiles = files.stream()
+                .filter(file -> file.firstIndex() < nextIndex)
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (olderFiles.isEmpty()) {
+            return;
+        }
+        SegmentFile file = olderFiles.getLast();
+        SegmentEntries entries = SegmentEntries.read(file);
+        Optional<byte[]> rest = entries.next() < nextIndex ? entries.contentFrom(nextIndex) : Optional.empty();
+        if (rest.isEmpty()) {
+            return;
+        }
+        warnOfCoveredDamage(file, entries, appliedPosition.index());
+        // Written under another name first, because Ratis would take the temporary file of a segment for a segment.
+        Path copy = directory.resolve("salvaged-entries");
+        DurableFiles.replace(copy, rest.get());
+        DurableFiles.rename(copy, file.beginningAt(nextIndex).path());
+        remove(olderFiles);
+        files.clear();
+        files.addAll(SegmentFile.list(directory));
     }
 
     /**
@@ -229,12 +260,7 @@ public final class LogFiles {
             SegmentFile file = files.get(i);
             SegmentEntries entries = SegmentEntries.read(file);
             if (entries.next() <= file.lastIndex() && file.lastIndex() <= appliedPosition.index()) {
-                LOG.warn(
-                        "CORRUPTION: {} is damaged at byte {}. Removing the Raft log up to index {}, which the store"
-                                + " covers. Check this disk",
-                        file.path(),
-                        entries.endOffset(),
-                        file.lastIndex());
+                warnOfCoveredDamage(file, entries, file.lastIndex());
                 remove(files.subList(0, i + 1));
                 return;
             }
@@ -261,6 +287,15 @@ public final class LogFiles {
                             + " is invalid, but the log was complete up to entry " + expectedLastIndex
                             + ", so it may have been acknowledged");
         }
+    }
+
+    private static void warnOfCoveredDamage(SegmentFile file, SegmentEntries entries, long lastRemovedIndex) {
+        LOG.warn(
+                "CORRUPTION: {} is damaged at byte {}. Removing the Raft log up to index {}, which the store"
+                        + " covers. Check this disk",
+                file.path(),
+                entries.endOffset(),
+                lastRemovedIndex);
     }
 
     private static void warnOfTruncation(SegmentFile file, SegmentEntries entries) {

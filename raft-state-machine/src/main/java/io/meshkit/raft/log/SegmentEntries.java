@@ -3,11 +3,13 @@ package io.meshkit.raft.log;
 import io.meshkit.domain.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -28,6 +30,7 @@ final class SegmentEntries {
 
     private static final int INDEX_TAG = 2 << 3;
     private static final int CHECKSUM_BYTES = Integer.BYTES;
+    private static final String HEADER = "RaftLog1";
 
     private final byte[] bytes;
     private final CRC32C checksum = new CRC32C();
@@ -120,6 +123,27 @@ final class SegmentEntries {
         return endOffset > 0 && FlippedByte.isSingleByteCorruption(bytes, endOffset)
                 ? OptionalLong.of(nextIndex)
                 : OptionalLong.empty();
+    }
+
+    /** Returns the content of a file that begins with the given entry, if that is found after the damage. */
+    Optional<byte[]> contentFrom(long index) {
+        int start = -1;
+        for (int offset = endOffset; offset < bytes.length; ) {
+            Frame frame = frameAt(offset);
+            // The last match counts, because a value inside the damaged entry may look like an entry.
+            if (frame != null && frame.position.index() == index) {
+                start = offset;
+            }
+            offset = frame == null ? offset + 1 : frame.endOffset;
+        }
+        if (start < 0) {
+            return Optional.empty();
+        }
+        int length = bytes.length - start;
+        return Optional.of(ByteBuffer.allocate(SegmentedRaftLogFormat.getHeaderLength() + length)
+                .put(HEADER.getBytes(StandardCharsets.US_ASCII))
+                .put(bytes, start, length)
+                .array());
     }
 
     /** Returns the term of the complete entry at the index; empty if there is no such entry. */

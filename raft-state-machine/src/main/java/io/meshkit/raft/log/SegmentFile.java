@@ -54,6 +54,12 @@ record SegmentFile(Path path, long firstIndex, OptionalLong lastIndexIfClosed) {
         return lastIndexIfClosed.orElseThrow();
     }
 
+    /** Returns this segment under the name that it would have if it began at the index. */
+    SegmentFile beginningAt(long index) {
+        SegmentFile open = new SegmentFile(path.resolveSibling("log_inprogress_" + index), index, OptionalLong.empty());
+        return isOpen() ? open : open.closedAt(lastIndex());
+    }
+
     /** Returns this segment under the name that Ratis would give it when closing it at the index. */
     SegmentFile closedAt(long lastEntryIndex) {
         return new SegmentFile(

@@ -5,6 +5,7 @@ import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.AppliedParts;
 import io.meshkit.raft.AppliedRow;
+import io.meshkit.raft.LostData;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RaftTls;
@@ -78,7 +79,8 @@ public final class OfflineReplica implements AutoCloseable {
      *
      * @param survivor the member's data directory, which is only read
      * @param scratchDirectory an empty directory for the copy
-     * @throws StartupException if the directory belongs to another quorum, or its store is damaged
+     * @throws StartupException if the directory belongs to another quorum, or its store is damaged and its log
+     *     cannot rebuild it
      */
     public static OfflineReplica copyOf(
             Path survivor, UUID clusterId, StateFunction state, StoreOpener opener, Path scratchDirectory)
@@ -89,16 +91,20 @@ public final class OfflineReplica implements AutoCloseable {
         long committedIndex = HighWaterMark.readIndex(survivor);
         // Reject a directory that mixes files from before and after an earlier recovery.
         RecoveredDirectory.requireUnmixed(survivor);
-        StoreDirectories stores = new StoreDirectories(survivorConfig.storeDirectory());
-        Optional<Path> onlyStore = stores.onlyStore();
-        Path storeSource = onlyStore.isPresent() ? onlyStore.get() : stores.requireLive();
-        Path logSource = LogFiles.directory(survivorConfig);
-        Path store = copy(storeSource, scratchDirectory.resolve("store"));
-        Path log = copy(logSource, scratchDirectory.resolve("log"));
-        OfflineReplica replica = null;
+        Path store = scratchDirectory.resolve("store");
+        OfflineReplica replica;
         try {
+            replica = copyOfStore(survivorConfig, state, opener, store);
+        } catch (StartupException damage) {
+            if (!LostData.hasCompleteLog(survivorConfig)) {
+                throw damage;
+            }
+            DurableFiles.deleteTree(store);
             replica = new OfflineReplica(clusterId, state, opener, store);
-            replica.store.verify(bytes -> {});
+            replica.warnings.add(damage.reason() + ". The data was rebuilt from the Raft log instead.");
+        }
+        try {
+            Path log = copy(LogFiles.directory(survivorConfig), scratchDirectory.resolve("log"));
             incompleteData.ifPresent(replica.warnings::add);
             if (!replica.replay(log, store, committedIndex, FailedEntries.listSkipFiles(survivor))) {
                 replica.warnings.add("The Raft log in " + survivor + " is damaged or missing after entry "
@@ -108,6 +114,29 @@ public final class OfflineReplica implements AutoCloseable {
             }
             return replica;
         } catch (StartupException | IOException | RuntimeException e) {
+            replica.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Opens and verifies a copy of the survivor's store.
+     *
+     * @throws StartupException if it is damaged
+     */
+    private static OfflineReplica copyOfStore(
+            ReplicaConfig survivor, StateFunction state, StoreOpener opener, Path store)
+            throws StartupException, IOException {
+        StoreDirectories stores = new StoreDirectories(survivor.storeDirectory());
+        Path storeSource = survivor.storeDirectory();
+        OfflineReplica replica = null;
+        try {
+            Optional<Path> onlyStore = stores.onlyStore();
+            storeSource = onlyStore.isPresent() ? onlyStore.get() : stores.requireLive();
+            replica = new OfflineReplica(survivor.clusterId(), state, opener, copy(storeSource, store));
+            replica.store.verify(bytes -> {});
+            return replica;
+        } catch (RuntimeException e) {
             if (replica != null) {
                 replica.close();
             }
@@ -116,9 +145,8 @@ public final class OfflineReplica implements AutoCloseable {
                 throw e;
             }
             // Name the survivor's files in the message, not their temporary copies.
-            String message = String.valueOf(damage.get().getMessage())
-                    .replace(store.toString(), storeSource.toString())
-                    .replace(log.toString(), logSource.toString());
+            String message =
+                    String.valueOf(damage.get().getMessage()).replace(store.toString(), storeSource.toString());
             throw new StartupException(message, StartupException.LOST_DATA_HINT, e);
         }
     }

@@ -287,7 +287,7 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public List<NodeId> membersWithoutData() {
-        return core.staleDirectoryCheck().membersWithoutData().listIn(membership());
+        return core.staleDirectoryCheck().membersWithoutData().list();
     }
 
     /** Describes the members that have lost their data if the others are not a majority; otherwise returns empty. */

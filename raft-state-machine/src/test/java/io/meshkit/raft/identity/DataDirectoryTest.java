@@ -132,12 +132,27 @@ class DataDirectoryTest {
         ReplicaConfig config = config(CLUSTER, "node-1", directory);
 
         Files.writeString(directory.resolve(name), "garbage");
-        LostData.rebuildAuxiliaryFiles(config);
+        LostData.prepare(config);
         assertThat(contents()).isEqualTo(before);
 
         Files.delete(directory.resolve(name));
-        LostData.rebuildAuxiliaryFiles(config);
+        LostData.prepare(config);
         assertThat(contents()).isEqualTo(before);
+    }
+
+    @Test
+    void recordedDamage_isExaminedAgainAtTheNextStart_unlessTheRepairHasBegun() throws Exception {
+        ReplicaConfig config = config(CLUSTER, "node-1", directory);
+        DamagedCopies copies = new DamagedCopies(directory);
+        open(CLUSTER, "node-1").close();
+        copies.recordDamage("a missing file");
+        LostData.prepare(config);
+        assertThat(LostData.detect(config)).isEmpty();
+
+        copies.recordDamage("a missing file");
+        copies.confirmDamage();
+        LostData.prepare(config);
+        assertThat(LostData.detect(config)).contains("a missing file");
     }
 
     @Test

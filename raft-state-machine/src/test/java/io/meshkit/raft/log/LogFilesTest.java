@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On files that Ratis has written, judged by what Ratis makes of them afterwards. */
 class LogFilesTest {
@@ -145,6 +146,18 @@ class LogFilesTest {
         clear(file("log_inprogress_0"), OFFSETS[5] + 100, OFFSETS[5] + 101);
         repair(new LogPosition(1, 9));
         requireContinues(9, List.of(), 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100, 5 * SMALL + 1000})
+    void damageThatTheStoreCovers_costsNoLaterEntryOfTheSameFile(int offset) throws Exception {
+        TestLog.copy(oneFile, image);
+        clear(file("log_inprogress_0"), offset, offset + 8);
+        try (HighWaterMark mark = HighWaterMark.open(image)) {
+            mark.recordIndex(9);
+        }
+        repair(new LogPosition(1, 5));
+        requireContinues(5, indexes(6, 9), 1);
     }
 
     @Test

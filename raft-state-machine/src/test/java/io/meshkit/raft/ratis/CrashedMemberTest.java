@@ -96,6 +96,7 @@ class CrashedMemberTest {
             // A complete log can also replace the store.
             assertThat(LostData.hasCompleteLog(config)).isTrue();
             DurableFiles.deleteTree(config.storeDirectory());
+            assertThat(recoveryWarnings(config)).singleElement().asString().contains("rebuilt from the Raft log");
             quorum.startAll();
             assertThat(quorum.read(quorum.leader(), "before")).isEqualTo(1);
             assertThat(quorum.read(quorum.leader(), "acknowledged")).isEqualTo(1);

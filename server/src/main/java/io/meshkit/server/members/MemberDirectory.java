@@ -64,9 +64,13 @@ public final class MemberDirectory {
 
     /** Returns true if this node was the only member when it last ran. */
     public boolean wasOnlyMember() {
+        return otherNodes().stream().noneMatch(this::wasMember);
+    }
+
+    /** Returns false for a node that the configuration file names, but that had been removed when this node last ran. */
+    boolean wasMember(NodeId node) {
         return savedMembers.isEmpty()
-                ? otherNodes().isEmpty()
-                : savedMembers.stream().allMatch(member -> member.id().value().equals(config.node()));
+                || savedMembers.stream().anyMatch(member -> member.id().equals(node));
     }
 
     public Optional<Member> find(NodeId id) {

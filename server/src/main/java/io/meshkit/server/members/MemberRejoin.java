@@ -12,6 +12,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
+import io.meshkit.raft.identity.DamagedCopies;
 import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
@@ -43,10 +44,14 @@ public final class MemberRejoin implements AutoCloseable {
     /** How often a waiting member logs that it waits. */
     private static final long LOG_INTERVAL_MS = 30_000;
 
+    /** Failures are normal at first, while connections are made and ports are opened. */
+    private static final long QUIET_PERIOD_MS = 5_000;
+
     private final MemberDirectory memberDirectory;
     private final MemberCalls calls;
     private final QuorumMember self;
     private volatile boolean closed;
+    private final Deadline quietPeriod = Deadline.inMs(QUIET_PERIOD_MS);
     private String loggedReason = "";
     private long loggedNanos;
 
@@ -87,7 +92,7 @@ public final class MemberRejoin implements AutoCloseable {
                                 + " soon as a majority of them is serving",
                         config.self(),
                         dataLossReason.get());
-                long removalIndex = rejoin.awaitRemoval(preconditions);
+                long removalIndex = rejoin.awaitRemoval(preconditions, new DamagedCopies(config.directory()));
                 LostData.reset(config, removalIndex);
             }
         } catch (IOException e) {
@@ -139,13 +144,14 @@ public final class MemberRejoin implements AutoCloseable {
         }
     }
 
-    private long awaitRemoval(Preconditions preconditions) throws StartupException, IOException {
+    private long awaitRemoval(Preconditions preconditions, DamagedCopies copies) throws StartupException, IOException {
         do {
             Optional<String> obstacle = preconditions.findObstacle();
             String reason;
             try {
                 NodeId leader = findLeader();
                 if (obstacle.isEmpty()) {
+                    copies.confirmDamage();
                     return sendRejoinRequest(leader, NOT_REMOVED_YET);
                 }
                 reason = obstacle.get();
@@ -163,6 +169,9 @@ public final class MemberRejoin implements AutoCloseable {
 
     /** Logs a new reason at once, and repeats an unchanged one at intervals. */
     private void logWaiting(String reason) {
+        if (!quietPeriod.passed()) {
+            return;
+        }
         long nowNanos = System.nanoTime();
         if (!reason.equals(loggedReason) || nowNanos - loggedNanos > TimeUnit.MILLISECONDS.toNanos(LOG_INTERVAL_MS)) {
             LOG.warn("{} is still waiting to rejoin: {}", self.getNode(), reason);
@@ -202,7 +211,9 @@ public final class MemberRejoin implements AutoCloseable {
                     return new NodeId(response.getLeader());
                 }
             } catch (RegistryException e) {
-                failures.add(node + " does not answer (" + e.getMessage() + ")");
+                if (memberDirectory.wasMember(node)) {
+                    failures.add(node + " does not answer (" + e.getMessage() + ")");
+                }
             }
         }
         String reason = failures.isEmpty()

@@ -47,7 +47,7 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
     }
 
     /**
-     * Records damage that this process has found, so that no later start uses the data.
+     * Records damage that this process has found, so that the member rejoins without the data.
      *
      * @throws StartupException if this is the only member; then nothing is recorded
      */
@@ -84,6 +84,7 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
         }
         DamageReport report = new DamageReport(config.self(), config.directory().toString(), finding.get(), calls);
         if (damagedCopies.countWithin(Duration.ofDays(1)) >= REPAIRS_PER_DAY_MAX) {
+            damagedCopies.confirmDamage();
             reportUntilStopped(report);
         }
         Optional<String> obstacle = advice.obstacleToRepair();
