@@ -69,7 +69,9 @@ public record Applied(
             // A backfill copies existing records to another region. The only backfill entry without record changes is
             // the final one, which marks the copy as complete.
             boolean endsBackfill = entry.getVerb().equals("Backfill") && entry.getChangesCount() == 0;
-            if (endsBackfill || entry.getVerb().equals("RejoinRegion")) {
+            if (endsBackfill
+                    || entry.getVerb().equals("RejoinRegion")
+                    || entry.getVerb().equals("FinishRegionRecovery")) {
                 return true;
             }
         }

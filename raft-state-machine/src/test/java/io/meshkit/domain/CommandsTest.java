@@ -31,6 +31,7 @@ import io.meshkit.v1.EndExperimentRequest;
 import io.meshkit.v1.Experiments;
 import io.meshkit.v1.FailOverClusterRequest;
 import io.meshkit.v1.FinishDrainRequest;
+import io.meshkit.v1.FinishRegionRecoveryRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.IndexShardLabelsRequest;
@@ -48,6 +49,7 @@ import io.meshkit.v1.Policies;
 import io.meshkit.v1.Quorum;
 import io.meshkit.v1.Quotas;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
+import io.meshkit.v1.RaiseFencingFloorRequest;
 import io.meshkit.v1.Rebalance;
 import io.meshkit.v1.RecordAuthoritiesRequest;
 import io.meshkit.v1.RecordDenialsRequest;
@@ -110,6 +112,8 @@ class CommandsTest {
             AdvanceFailoverRequest.getDescriptor(),
             CopyCredentialsRequest.getDescriptor(),
             DropCredentialCopiesRequest.getDescriptor(),
+            RaiseFencingFloorRequest.getDescriptor(),
+            FinishRegionRecoveryRequest.getDescriptor(),
             InvalidateRegionRequest.getDescriptor());
 
     private static Stream<MethodDescriptor> verbs(VerbKind kind) {

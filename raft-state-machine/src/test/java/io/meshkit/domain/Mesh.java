@@ -19,6 +19,7 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackfillRequest;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CompactJournalRequest;
+import io.meshkit.v1.FinishRegionRecoveryRequest;
 import io.meshkit.v1.FollowPrimaryRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.ListLostChangesRequest;
@@ -74,12 +75,17 @@ public final class Mesh {
 
     public static Registry quorum(String name) {
         Registry registry = new Registry().atNewestLevel();
+        installKey(registry, name);
+        registry.seedAccess();
+        return registry;
+    }
+
+    /** Does what the first leader of a new or recovered quorum does. */
+    public static void installKey(Registry registry, String name) {
         registry.apply(system(InstallQuorumKeyRequest.newBuilder()
                 .setKey(ByteString.copyFrom(new byte[32]))
                 .setClusterId("q-" + name)
                 .build()));
-        registry.seedAccess();
-        return registry;
     }
 
     public static Region region(String name) {
@@ -182,6 +188,10 @@ public final class Mesh {
         Message next = RegionSteps.nextCommand(own, newest, others, registry.nowMs);
         if (next != null) {
             accepted(registry.apply(system(next)));
+            return true;
+        }
+        if (own.getRecovering() && RegionStates.hasConsistentCopy(own.getRole())) {
+            accepted(registry.apply(system(FinishRegionRecoveryRequest.getDefaultInstance())));
             return true;
         }
         String source = RegionSteps.chooseSource(own, newest, others).orElse(null);

@@ -14,6 +14,7 @@ import io.meshkit.domain.bootstrap.LostRenewals;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
@@ -135,6 +136,7 @@ public final class RecoveryTool {
             loadBackupParts(Path.of(task.getBackupParts()));
         }
         RecoveryReport.Builder report = RecoveryReport.newBuilder()
+                .setReplication(Topology.of(view).record())
                 .setLastRevision(StateMeta.revision(view))
                 .setAuditEntries(StateMeta.keptRevisions(view).count());
         AuditEntry lastEntry = Journal.get(view, report.getLastRevision());
@@ -142,7 +144,7 @@ public final class RecoveryTool {
             report.setLastChange(lastEntry.getTime());
         }
         // The first recovery command names the new members and passes the old quorum's counters.
-        apply(RecoverRequest.newBuilder().setBegin(begin));
+        apply(RecoverRequest.newBuilder().setBegin(begin.setWallTime(Times.timestamp(clock.millis()))));
         report.setFirstRevision(StateMeta.revision(view));
         // Recover the shards in batches; each step returns the key at which the next one continues.
         ByteString key = ByteString.EMPTY;

@@ -115,7 +115,16 @@ final class RecoverCommand implements Callable<Integer> {
     @Nullable
     Integer basePort;
 
-    @Option(names = "--leave-replication", description = "Recover a region as a quorum without other regions.")
+    @Option(
+            names = "--rejoin",
+            description =
+                    "Recover a region as a follower. It serves no clients until it has caught up with the primary.")
+    boolean rejoin;
+
+    @Option(
+            names = "--leave-replication",
+            description =
+                    "Recover a region as an independent quorum, which accepts writes and grants locks on its own.")
     boolean leaveReplication;
 
     @Option(
@@ -155,6 +164,12 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (rejoin && leaveReplication) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "--rejoin cannot be combined with --leave-replication",
+                    "Specify --rejoin, unless all other regions are lost.");
+        }
         Installation.ofProcess().requireServer();
         ContextResolver resolver = quorum.resolveLocalContext();
         resolver.noteImplicitSelection(quorum.streams());
@@ -181,7 +196,14 @@ final class RecoverCommand implements Callable<Integer> {
                 QuorumFiles.delete(scratch);
             }
         }
-        return start(layout, context);
+        int exitCode = start(layout, context);
+        if (rejoin) {
+            quorum.streams()
+                    .out()
+                    .println("The region serves clients once it follows the primary. Check that with:\n"
+                            + "  omnirelay mesh replication status --context " + layout.directory());
+        }
+        return exitCode;
     }
 
     private RenewalCheck.Accept parseRenewalPolicy() {
@@ -326,11 +348,18 @@ final class RecoverCommand implements Callable<Integer> {
                 RecoverySource.open(from, history, layout, context.clusterId(), scratch, quorum.streams());
         RecoveryTask.Builder task = source.task().toBuilder().addAllRecordedAuthorities(reportedCas);
         task.getRenewalsBuilder().setAccept(renewalPolicy);
+        task.getBeginBuilder()
+                .setLeaveReplication(leaveReplication)
+                .setRejoinQuorumId(rejoin ? context.clusterId() : "");
         return new RecoverySource(task.build(), source.survivor(), source.warnings(), source.problems());
     }
 
     private void printNotice(RecoverySource source, ClientContext context, RecoveryBuild recoveryBuild) {
-        RecoveryNotice notice = new RecoveryNotice(source, recoveryBuild.report(), recoveryBuild.trust());
+        RecoveryNotice notice = new RecoveryNotice(
+                source,
+                recoveryBuild.report(),
+                recoveryBuild.trust(),
+                recoveryBuild.files().hasRegionLink());
         notice.print(
                 from,
                 context.endpoints(),
@@ -389,7 +418,6 @@ final class RecoverCommand implements Callable<Integer> {
         Instant certificatesFrom = Instant.now().minus(CertificateRequest.BEGINS_BEFORE);
         task.getBeginBuilder()
                 .setCertificatesFrom(Timestamps.fromSeconds(certificatesFrom.getEpochSecond()))
-                .setLeaveReplication(leaveReplication)
                 .setSkipLeaseWait(skipLeaseWait);
         for (Endpoint member : context.endpoints()) {
             task.addDirectories(files.createDataPath(member.node()).toString())

@@ -3,7 +3,9 @@ package io.omnirelay.cli.quorum;
 import com.google.protobuf.util.Durations;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.RecoveryReport;
+import io.meshkit.v1.Region;
 import io.meshkit.v1.RenewalCheck;
+import io.omnirelay.cli.ops.regions.Regions;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.RecoveredFiles;
@@ -12,6 +14,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,8 +23,11 @@ import java.util.stream.Stream;
  * quorum from a <em>source</em>, which is a backup or a surviving member's data. Workloads (the user's applications)
  * may have renewed their certificates after the source was saved, and the notice says whether the renewed certificates
  * are still accepted.
+ *
+ * @param hasRegionLink whether the quorum's files have a certificate for calling other regions
  */
-record RecoveryNotice(RecoverySource source, RecoveryReport report, RecoveredFiles.TrustSummary trust) {
+record RecoveryNotice(
+        RecoverySource source, RecoveryReport report, RecoveredFiles.TrustSummary trust, boolean hasRegionLink) {
     /** Returns a sentence for each reason why existing credentials might stop working. */
     List<String> problems() {
         List<String> problems = new ArrayList<>(source.problems());
@@ -50,6 +56,40 @@ record RecoveryNotice(RecoverySource source, RecoveryReport report, RecoveredFil
                 : "unless they have renewed their certificates since";
     }
 
+    private boolean rejoins() {
+        return !source.task().getBegin().getRejoinQuorumId().isEmpty();
+    }
+
+    private List<String> clockWarnings() {
+        return report.getFirstRevision() <= TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis())
+                ? List.of()
+                : List.of(
+                        "The source's fencing tokens are ahead of this machine's clock, so a second recovery from it could repeat tokens. Check the clock, and use this source only once.");
+    }
+
+    private List<String> regionWarnings() {
+        List<String> others = report.getReplication().getRegionsList().stream()
+                .filter(region -> !region.getQuorumId().equals(source.task().getClusterId()))
+                .map(Region::getName)
+                .toList();
+        if (rejoins()) {
+            return others.contains(Regions.currentEpoch(report.getReplication()).getRegion())
+                    ? List.of()
+                    : List.of(
+                            "This region was the primary at that revision. It waits until another region is promoted, and then discards the changes which that region lacks. They remain in its audit history.");
+        }
+        String independence =
+                "The recovered quorum is independent: it accepts writes, grants locks that may have a holder in another region, and accepts credentials that were revoked there.";
+        if (!others.isEmpty()) {
+            return List.of(
+                    independence + " If " + String.join(" or ", others) + " still exists, use --rejoin instead.");
+        }
+        return hasRegionLink
+                ? List.of("The quorum's files are linked to other regions, but the source knows none. " + independence
+                        + " If it became a region later, recover from a newer source with --rejoin.")
+                : List.of();
+    }
+
     /**
      * Prints the notice.
      *
@@ -68,14 +108,23 @@ record RecoveryNotice(RecoverySource source, RecoveryReport report, RecoveredFil
                 + members.stream()
                         .map(member -> member.node() + " at " + member.host() + ":" + member.httpsPort())
                         .collect(Collectors.joining(", ")));
-        out.println("Lost: every change after revision " + report.getLastRevision()
-                + ". A credential that was revoked later is valid again, and one that was first issued later is not.");
-        long seconds = Math.ceilDiv(report.getLeaseWaitMs(), 1_000);
-        out.println("Leaders and workers lose their leases and register again"
-                + (seconds == 0 ? "." : ", after at most " + Names.format(Durations.fromSeconds(seconds)) + "."));
+        if (rejoins()) {
+            out.println(
+                    "The quorum rejoins its replication as a follower. It serves no clients until the primary's records have replaced its own.");
+            out.println(
+                    "Lost: every change after revision " + report.getLastRevision()
+                            + " that was not replicated. Unless credentials are shared, one that was revoked later is valid again. One that this region first issued later is not valid here.");
+        } else {
+            out.println(
+                    "Lost: every change after revision " + report.getLastRevision()
+                            + ". A credential that was revoked later is valid again, and one that was first issued later is not.");
+            long seconds = Math.ceilDiv(report.getLeaseWaitMs(), 1_000);
+            out.println("Leaders and workers lose their leases and register again"
+                    + (seconds == 0 ? "." : ", after at most " + Names.format(Durations.fromSeconds(seconds)) + "."));
+        }
         out.println("The former members must stay stopped. The new ones refuse them, but a majority of them could serve"
                 + " clients on their own.");
-        Stream.of(source.warnings(), warnings, problems())
+        Stream.of(source.warnings(), warnings, problems(), clockWarnings(), regionWarnings())
                 .flatMap(List::stream)
                 .forEach(warning -> out.println("Warning: " + Visible.escapeLine(warning)));
         out.flush();

@@ -106,6 +106,12 @@ public final class FeatureLevel {
     /** Records and journal entries are charged to principals, and the record of an election has a size limit. */
     public static final int STORAGE_CHARGES = 5;
 
+    /**
+     * A recovered region can stay in its replication. The primary continues above the fencing tokens that another
+     * region has issued on its own, and a forced failover adds a margin to counters that are ahead of the clock.
+     */
+    public static final int REGION_RECOVERY = 5;
+
     /** The highest level that this version supports. Levels 1 to 4 are released and must not change. */
     public static final int NEWEST = 5;
 

@@ -34,7 +34,11 @@ public final class FencingFloor {
      * @param replacedCounters the last known counters of the replaced registry, and when they were read
      */
     public static long compute(CommandContext context, RegistryCounters replacedCounters) {
-        long nowMs = context.timeMs();
+        return compute(context, replacedCounters, context.timeMs());
+    }
+
+    /** Like {@link #compute(CommandContext, RegistryCounters)}, but uses the given time instead of log time. */
+    public static long compute(CommandContext context, RegistryCounters replacedCounters, long nowMs) {
         long elapsedMs =
                 replacedCounters.hasTime() ? Math.clamp(nowMs - Times.unixMs(replacedCounters.getTime()), 0, nowMs) : 0;
         // An upper bound for the replaced counters by now: they grow by at most one per microsecond.
@@ -50,12 +54,34 @@ public final class FencingFloor {
             // The feature level ensures that all members run a release that adds this margin.
             highestPossible += UNKNOWN_AGE_MARGIN - Math.min(aheadMs, UNKNOWN_AGE_MARGIN / 2);
         }
-        return Math.max(compute(context.counters()), highestPossible + 1);
+        return Math.max(compute(context.counters(), nowMs), highestPossible + 1);
     }
 
     /** Computes the floor from the clock and the state's own counters. */
     static long compute(StateCounters counters) {
-        return Math.max(counters.timeMs * MICROS_PER_MS, highestCounter(counters.issuedCounters()) + 1);
+        return compute(counters, counters.timeMs);
+    }
+
+    private static long compute(StateCounters counters, long nowMs) {
+        return Math.max(nowMs * MICROS_PER_MS, highestCounter(counters.issuedCounters()) + 1);
+    }
+
+    /** Returns true if the floor comes from counters that a wrong clock has moved ahead of the given time. */
+    public static boolean isAheadOfClock(long floor, long nowMs) {
+        return floor > nowMs * MICROS_PER_MS;
+    }
+
+    /**
+     * Returns an upper bound on a quorum's fencing tokens and epochs, or 0 if it has never granted a lease and never
+     * taken the place of another registry.
+     */
+    public static long highestIssued(RegistryCounters counters) {
+        return counters.getGrant() == 0 && counters.getEpochBase() == 0 ? 0 : highestCounter(counters);
+    }
+
+    /** Returns a number that all future fencing tokens and shard epochs of a quorum exceed. */
+    public static long issuesAbove(RegistryCounters counters) {
+        return Math.min(counters.getGrant(), counters.getEpochBase());
     }
 
     /** Returns when the counters were last raised to a floor, in Unix ms; a time long ago if they never were. */

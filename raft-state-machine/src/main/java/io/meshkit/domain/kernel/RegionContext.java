@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class RegionContext {
     private static final long RETRY_DELAY_MS = 100;
 
+    /** More numbers than a primary can issue in hours, and so more than a forced failover usually loses. */
+    private static final long UNREPLICATED_NUMBERS_MAX = 10_000_000_000L;
+
     private final StoreView view;
     private final StateCounters counters;
     private boolean touchesReplicated;
@@ -114,6 +117,9 @@ public final class RegionContext {
 
     /** Returns an error if this region may not change replicated records now, otherwise null. */
     public @Nullable ErrorDetail checkMayWrite() {
+        if (row().getRecovering()) {
+            return Topology.recoveringError(row().getName());
+        }
         if (row().getWritesStopped()) {
             Failover failover = Topology.of(view).record().getFailover();
             return RegistryException.detail(
@@ -184,10 +190,14 @@ public final class RegionContext {
         if (forced && counters.featureLevel >= FeatureLevel.RECOVERY) {
             // The floor is the current time in microseconds. Each region adds its own fraction of a millisecond, so
             // that two regions promoted by force in the same millisecond start at different numbers.
-            long floor = FencingFloor.compute(counters)
-                    + row().getNumber() * (FencingFloor.MICROS_PER_MS / Topology.ID_STRIDE);
-            counters.raiseFencingCounters(floor);
-            counters.lastModRevision = floor;
+            long floor = FencingFloor.compute(counters);
+            long marginPerRegion = FencingFloor.MICROS_PER_MS / Topology.ID_STRIDE;
+            if (counters.featureLevel >= FeatureLevel.REGION_RECOVERY
+                    && FencingFloor.isAheadOfClock(floor, counters.timeMs)) {
+                // The clock is no bound on what the former primary has issued since its last replicated change.
+                marginPerRegion = UNREPLICATED_NUMBERS_MAX;
+            }
+            raiseCountersTo(floor + row().getNumber() * marginPerRegion);
         } else if (forced) {
             // Before feature level RECOVERY, the counters jump by a fixed amount instead. The multiple depends on the
             // region, so that regions promoted at the same time get different ranges.
@@ -199,6 +209,31 @@ public final class RegionContext {
         // New shard epochs start above epochBase. Each earlier epoch used up a revision, so none exceeds the last
         // revision.
         counters.epochBase = Math.max(counters.epochBase, counters.lastModRevision);
+    }
+
+    /** Makes this region continue above the numbers that another quorum has issued, and returns false if it already does. */
+    public boolean raiseCountersAbove(long highestIssued) {
+        if (highestIssued <= FencingFloor.issuesAbove(counters.issuedCounters())) {
+            return false;
+        }
+        // The clock also covers the numbers that the other quorum has issued since it reported its highest one.
+        raiseCountersTo(Math.max(FencingFloor.compute(counters), highestIssued));
+        return true;
+    }
+
+    private void raiseCountersTo(long floor) {
+        counters.raiseFencingCounters(floor);
+        counters.lastModRevision = floor;
+    }
+
+    /**
+     * Records how far this quorum has counted without the primary. The region keeps reporting that number, so that
+     * every later primary continues above it.
+     */
+    public void recordHighestIssued() {
+        if (counters.featureLevel >= FeatureLevel.REGION_RECOVERY) {
+            row(row().toBuilder().setHighestIssued(FencingFloor.highestIssued(counters.issuedCounters())));
+        }
     }
 
     /**

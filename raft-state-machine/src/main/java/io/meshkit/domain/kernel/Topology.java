@@ -1,5 +1,6 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -109,6 +110,15 @@ public record Topology(Replication record) {
                 .addAllNodes(region(primary()).map(Region::getNodesList).orElse(List.of()))
                 .setWholeRegistry(ReplicatedScope.coversEverything(record.getScope()))
                 .build();
+    }
+
+    /** Returns the error with which a recovered region refuses calls until it follows the primary. */
+    public static ErrorDetail recoveringError(String localRegion) {
+        return Errors.of(
+                ErrorCode.NO_QUORUM,
+                "region " + localRegion
+                        + " was recovered, and serves no clients until it has copied the primary's records and revocations",
+                "use another region, or retry later; omnirelay mesh replication status shows what it is waiting for");
     }
 
     /** Returns the error with which a follower region redirects a write to the primary. */

@@ -139,7 +139,13 @@ public final class CopyHandlers {
                         .equals(Topology.of(context.view()).record().getId())) {
             return Errors.precondition("the backfill would drop changes of this region", "only a rejoin may");
         }
-        context.region().row(toBackfillingState(regionState).setBackfillId(id));
+        RegionRow.Builder next = toBackfillingState(regionState).setBackfillId(id);
+        if (regionState.getRecovering()) {
+            // The region may have been removed and added again since its backup was saved.
+            RegionHandlers.findOwnRegion(context, source.record())
+                    .ifPresent(region -> next.setName(region.getName()).setNumber(region.getNumber()));
+        }
+        context.region().row(next);
         RegionRecords.copy(context, source.record());
         return null;
     }

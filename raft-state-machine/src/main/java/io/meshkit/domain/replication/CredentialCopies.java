@@ -76,6 +76,13 @@ public final class CredentialCopies {
         return view.get(Tables.META, stateRowKey()) != null;
     }
 
+    /** Records that there may be copies. A backup contains the copies, but not the row that says so. */
+    static void markMayHaveCopies(CommandContext context) {
+        if (!mayHaveCopies(context.view())) {
+            context.putMeta(stateRowKey(), SharedCredentials.getDefaultInstance());
+        }
+    }
+
     /** Returns the workload CAs of other regions, oldest first. */
     public static List<Authority> authorities(StoreView view) {
         byte[] row = view.get(Tables.META, stateRowKey());

@@ -135,6 +135,7 @@ public final class FailoverHandlers {
                             .setRole(RegionRole.REGION_ROLE_INVALIDATED)
                             .setFenceSequence(
                                     Math.min(lastSharedSequence, localTopology.lastCommonSequence(newerTopology))));
+            context.region().recordHighestIssued();
             RegionRecords.copy(context, request.getNewer());
         }
         return null;

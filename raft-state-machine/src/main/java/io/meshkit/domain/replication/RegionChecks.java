@@ -52,6 +52,10 @@ final class RegionChecks {
                         i -> checkNode(field + ".nodes[" + i + "]", region.getNodes(i), check));
     }
 
+    static void checkHighestIssued(long highestIssued, Check check) {
+        check.number("highestIssued", highestIssued, 0, NUMBER_MAX);
+    }
+
     private static void checkNode(String field, NodeAddress node, Check check) {
         check.id(field + ".node", node.getNode())
                 .required(field + ".host", node.getHost(), "a name or address by which the other regions reach it")

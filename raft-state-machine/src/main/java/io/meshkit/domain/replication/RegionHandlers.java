@@ -14,6 +14,7 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FollowPrimaryRequest;
 import io.meshkit.v1.LeaveReplicationRequest;
 import io.meshkit.v1.MeshCounters;
+import io.meshkit.v1.RaiseFencingFloorRequest;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionRow;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Handles the RPCs that set up cross-region replication, in which each region is a separate quorum. StartReplication
  * makes this quorum the primary. AddRegion and RemoveRegion, sent to the primary, change the list of regions.
  * FollowPrimary, sent to the new region, makes it copy all of the primary's records (a backfill). LeaveReplication
- * makes a quorum independent again.
+ * makes a quorum independent again. The internal RaiseFencingFloor makes the primary continue above the fencing tokens
+ * that another region has issued on its own.
  */
 public final class RegionHandlers {
     private RegionHandlers() {}
@@ -47,7 +49,10 @@ public final class RegionHandlers {
                         RegionHandlers::start),
                 new ReplicationCommandHandler<>(
                         AddRegionRequest.getDefaultInstance(),
-                        (request, check) -> RegionChecks.checkRegion("region", request.getRegion(), check),
+                        (request, check) -> {
+                            RegionChecks.checkRegion("region", request.getRegion(), check);
+                            RegionChecks.checkHighestIssued(request.getHighestIssued(), check);
+                        },
                         RegionHandlers::add),
                 new ReplicationCommandHandler<>(
                         RemoveRegionRequest.getDefaultInstance(),
@@ -58,6 +63,13 @@ public final class RegionHandlers {
                         (request, check) ->
                                 RegionChecks.checkReplication("replication", request.getReplication(), check),
                         RegionHandlers::follow),
+                new ReplicationCommandHandler<>(
+                        RaiseFencingFloorRequest.getDefaultInstance(),
+                        (request, check) -> RegionChecks.checkHighestIssued(request.getHighestIssued(), check),
+                        (context, request) -> {
+                            continueAbove(context, request.getHighestIssued());
+                            return null;
+                        }),
                 ReplicationCommandHandler.withoutValidation(
                         LeaveReplicationRequest.getDefaultInstance(), (context, request) -> leave(context)));
     }
@@ -118,6 +130,7 @@ public final class RegionHandlers {
                         "a quorum takes part once, under one name: choose another, or remove that region first");
             }
         }
+        continueAbove(context, request.getHighestIssued());
         List<Region> regions = new ArrayList<>(otherRegions(topology, requestedRegion.getName()));
         // A new region gets a free number, and issues lease ids and fencing tokens (grants) above all existing ones.
         Region numberedRegion = topology.region(requestedRegion.getName())
@@ -140,6 +153,12 @@ public final class RegionHandlers {
         RegionRecords.ensureCluster(context, requestedRegion);
         RegionRecords.put(context, topology.record().toBuilder().clearRegions().addAllRegions(regions));
         return null;
+    }
+
+    private static void continueAbove(CommandContext context, long highestIssued) {
+        if (context.region().raiseCountersAbove(highestIssued)) {
+            context.forceAuditEntry();
+        }
     }
 
     private static int freeNumber(List<Region> regions) {
@@ -179,10 +198,7 @@ public final class RegionHandlers {
         if (limitError != null) {
             return limitError;
         }
-        Region thisRegion = record.getRegionsList().stream()
-                .filter(region -> PositionTokens.hasKey(context.view(), region.getQuorumId()))
-                .findFirst()
-                .orElse(null);
+        Region thisRegion = findOwnRegion(context, record).orElse(null);
         if (thisRegion == null) {
             return Errors.precondition(
                     "this quorum is none of the regions",
@@ -214,12 +230,19 @@ public final class RegionHandlers {
         // Following replaces all records, including access rights, so the action policies for Restore apply.
         context.applyPoliciesOf("Restore", "");
         context.region().row(newRegionRow(thisRegion, record.getScope()).setRole(RegionRole.REGION_ROLE_BACKFILLING));
+        context.region().recordHighestIssued();
         context.region()
                 .raiseCounters(MeshCounters.newBuilder()
                         .setGrant(thisRegion.getGrantsAbove())
                         .build());
         storeIfNewer(context, record);
         return null;
+    }
+
+    static Optional<Region> findOwnRegion(CommandContext context, Replication record) {
+        return record.getRegionsList().stream()
+                .filter(region -> PositionTokens.hasKey(context.view(), region.getQuorumId()))
+                .findFirst();
     }
 
     private static void storeIfNewer(CommandContext context, Replication record) {
@@ -282,7 +305,7 @@ public final class RegionHandlers {
         context.remove(ReplicationKind.REPLICATION.ref(), record);
     }
 
-    private static RegionRow.Builder newRegionRow(Region region, ReplicationScope scope) {
+    static RegionRow.Builder newRegionRow(Region region, ReplicationScope scope) {
         return RegionRow.newBuilder()
                 .setName(region.getName())
                 .setNumber(region.getNumber())

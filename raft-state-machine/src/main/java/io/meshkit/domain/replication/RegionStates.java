@@ -5,6 +5,7 @@ import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.ReplicatedScope;
@@ -27,6 +28,7 @@ import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.ReplicationPosition;
 import io.meshkit.v1.StateRow;
 import java.util.ArrayList;
@@ -55,13 +57,17 @@ public final class RegionStates {
         StateRow state = StateRows.read(view);
         RegionRow row = state.getRegion();
         RegionState.Builder status = RegionState.newBuilder().setFeatureLevel(FeatureLevel.of(state));
+        RegistryCounters counters = StateRows.issuedCounters(view);
+        status.setIssuesAbove(FencingFloor.issuesAbove(counters));
         return !state.hasRegion()
-                ? status
+                ? status.setHighestIssued(FencingFloor.highestIssued(counters))
                 : status.setRegion(row.getName())
                         .setRole(row.getRole())
                         .setReplication(Topology.of(view).record())
                         .setPosition(row.getPosition())
-                        .setLostRecords(lostRecords(row));
+                        .setLostRecords(lostRecords(row))
+                        .setRecovering(row.getRecovering())
+                        .setHighestIssued(row.getHighestIssued());
     }
 
     public static ErrorDetail notReplicated() {

@@ -1,6 +1,8 @@
 package io.meshkit.domain.replication;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AdvanceFailoverRequest;
@@ -8,6 +10,7 @@ import io.meshkit.v1.Failover;
 import io.meshkit.v1.FailoverStep;
 import io.meshkit.v1.InvalidateRegionRequest;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RaiseFencingFloorRequest;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
@@ -48,8 +51,11 @@ public final class RegionSteps {
                     .setNewer(newestTopology.record())
                     .build();
         }
-        if (local.getRole() != RegionRole.REGION_ROLE_PRIMARY || !topology.isFailingOver()) {
+        if (local.getRole() != RegionRole.REGION_ROLE_PRIMARY) {
             return null;
+        }
+        if (!topology.isFailingOver()) {
+            return raiseFencingFloor(local, otherRegions);
         }
         Failover failover = local.getReplication().getFailover();
         AdvanceFailoverRequest.Builder advance = AdvanceFailoverRequest.newBuilder()
@@ -72,6 +78,24 @@ public final class RegionSteps {
         return nowMs < Times.unixMs(failover.getAbortAt())
                 ? null
                 : advance.setStep(FailoverStep.FAILOVER_STEP_ABORTED).build();
+    }
+
+    /** Returns the command with which the primary moves past another region's fencing tokens, or null if it has. */
+    private static @Nullable Message raiseFencingFloor(RegionState primary, List<RegionStatus> otherRegions) {
+        if (primary.getFeatureLevel() < FeatureLevel.REGION_RECOVERY) {
+            return null;
+        }
+        for (RegionStatus other : otherRegions) {
+            long highestIssued = other.getState().getHighestIssued();
+            if (highestIssued > primary.getIssuesAbove() && highestIssued <= FencingFloor.MAX) {
+                return RaiseFencingFloorRequest.newBuilder()
+                        .setOptions(MutationOptions.newBuilder()
+                                .setReason("fencing tokens continue above those of " + other.getRegion()))
+                        .setHighestIssued(highestIssued)
+                        .build();
+            }
+        }
+        return null;
     }
 
     /**
@@ -101,6 +125,8 @@ public final class RegionSteps {
                 .map(RegionStatus::getState)
                 .filter(state -> RegionStates.hasConsistentCopy(state.getRole())
                         && state.getPosition().getEpoch() >= newestTopology.epoch())
+                // A follower's copy may still name the recovered region as the primary, and would give it that role.
+                .filter(state -> isPrimary(state) || !local.getRecovering())
                 .filter(state -> isPrimary(state)
                         || state.getPosition().getSequence()
                                 > local.getPosition().getSequence())

@@ -35,6 +35,7 @@ public final class ReplicationKind extends AbstractRecordKind<Replication> {
         handlers.addMutations(FailoverHandlers.all());
         handlers.addMutations(CredentialCopies.all());
         handlers.addMutations(CopyHandlers.all());
+        handlers.addMutations(RegionRecovery.all());
         handlers.addQueries(ReplicationQueries.all());
     }
 

@@ -18,6 +18,7 @@ import io.meshkit.domain.ownership.WorkerKind;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.replication.CopyHandlers;
 import io.meshkit.domain.replication.RegionHandlers;
+import io.meshkit.domain.replication.RegionRecovery;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
@@ -74,6 +75,8 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
     @Override
     public Reply decide(CommandContext context, RecoverRequest request) {
         RecoverResponse.Builder response = RecoverResponse.newBuilder();
+        // A region that rejoins is not the primary, but the recovery still has to change its records.
+        context.region().skipRoleCheck();
         ErrorDetail error = null;
         switch (request.getStepCase()) {
             case LOAD -> load(context, request.getLoad());
@@ -107,15 +110,23 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
 
     private static @Nullable ErrorDetail begin(CommandContext context, RecoverBegin begin) {
         Replication replication = Topology.of(context.view()).record();
+        // A survivor's log time stands still while it is ahead, and would give every recovery from it the same floor.
+        long nowMs = begin.hasWallTime() ? Times.unixMs(begin.getWallTime()) : context.timeMs();
         // The floor exceeds every revision, fencing token and epoch that the lost quorum can have issued.
-        long floor = FencingFloor.compute(context, begin.getCounters());
-        ErrorDetail error = checkRecoverable(context, replication, begin.getLeaveReplication());
+        long floor = FencingFloor.compute(context, begin.getCounters(), nowMs);
+        boolean rejoins = !begin.getRejoinQuorumId().isEmpty();
+        ErrorDetail error = rejoins ? null : checkCanStandAlone(context, replication, begin.getLeaveReplication());
         error = error == null ? FencingFloor.checkNotTooHigh(floor) : error;
         if (error != null) {
             return error;
         }
         context.restoration().raiseAllCounters(floor);
-        if (replication.getRegionsCount() > 0) {
+        if (rejoins) {
+            error = RegionRecovery.begin(context, replication, begin.getRejoinQuorumId());
+            if (error != null) {
+                return error;
+            }
+        } else if (replication.getRegionsCount() > 0) {
             RegionHandlers.detach(context, replication);
         }
         removeLeadersAndWorkers(context, begin.getSkipLeaseWait());
@@ -150,20 +161,20 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
         return ByteString.EMPTY;
     }
 
-    private static @Nullable ErrorDetail checkRecoverable(
+    private static @Nullable ErrorDetail checkCanStandAlone(
             CommandContext context, Replication replication, boolean mayLeaveReplication) {
         if (context.region().row().getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
             return Errors.precondition(
                     "this region was copying the primary's records, so its own are incomplete",
-                    "recover from a backup");
+                    "recover with --rejoin, or from a backup");
         }
         return replication.getRegionsCount() <= 1 || mayLeaveReplication
                 ? null
                 : Errors.precondition(
                         "the quorum is one of " + replication.getRegionsCount()
                                 + " regions, and another may have newer records or be the primary by now",
-                        "promote another region if this one was the primary; then recover with --leave-replication, and"
-                                + " add the quorum as a follower again");
+                        "promote another region if this one was the primary; then recover with --rejoin. If all other"
+                                + " regions are lost, use --leave-replication, which creates an independent quorum");
     }
 
     private static void removeLeadersAndWorkers(CommandContext context, boolean skipWait) {

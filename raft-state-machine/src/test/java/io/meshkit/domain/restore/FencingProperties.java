@@ -2,7 +2,6 @@ package io.meshkit.domain.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.meshkit.domain.Backup;
 import io.meshkit.domain.Make;
@@ -10,7 +9,6 @@ import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.v1.CampaignResponse;
-import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.Shard;
@@ -83,10 +81,7 @@ class FencingProperties {
         assertThat(Backup.recover(registry, backup.recovery().setSkipLeaseWait(true))
                         .error())
                 .isNull();
-        registry.apply(Mesh.system(InstallQuorumKeyRequest.newBuilder()
-                .setKey(ByteString.copyFrom(new byte[32]))
-                .setClusterId("q-main")
-                .build()));
+        Mesh.installKey(registry, "main");
     }
 
     private void forceTwice(long nowMs) {

@@ -21,6 +21,7 @@ import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.NoteMemberRequest;
 import io.meshkit.v1.PutActionPolicyRequest;
 import io.meshkit.v1.QuorumMemberRecord;
@@ -30,6 +31,7 @@ import io.meshkit.v1.RejectMutationRequest;
 import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.Worker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -199,16 +201,47 @@ class RecoverTest {
         assertThat(FormerMembers.certificatesFromMs(lost.store)).isEqualTo(7_000);
     }
 
+    @Test
+    void twoRecoveriesFromASurvivorWhoseLogTimeIsAhead_repeatNoToken() {
+        long highestToken = 0;
+        for (int second = 1; second <= 2; second++) {
+            Registry survivor = Mesh.quorum("lost");
+            long wallTimeMs = survivor.nowMs + second * 1_000L;
+            survivor.nowMs += Duration.ofDays(40).toMillis();
+            ask(survivor, Make.register("p"));
+            Backup.recover(
+                    survivor,
+                    Backup.of(survivor, "q-lost")
+                            .recovery()
+                            .setWallTime(Times.timestamp(wallTimeMs))
+                            .setSkipLeaseWait(true));
+
+            long token = ((CampaignResponse)
+                            ask(survivor, Make.campaign("job", "c", false)).response())
+                    .getFencingToken();
+            assertThat(token).isGreaterThan(highestToken);
+            highestToken = token;
+        }
+    }
+
+    @Test
+    void rejoin_isRefusedIfTheSourceKnowsNoOtherRegion() {
+        assertThat(Backup.recover(lost, Backup.of(lost, "q-lost").recovery().setRejoinQuorumId("q-lost"))
+                        .error()
+                        .getMessage())
+                .contains("no primary to follow");
+    }
+
     /** Another region may have become the primary meanwhile. */
     @Test
-    void region_isRecoveredOnlyAsAQuorumOfItsOwn() {
+    void region_becomesIndependentOnlyOnRequest() {
         Mesh mesh = new Mesh(ReplicationScope.getDefaultInstance(), "eu", "us");
         Registry eu = mesh.regions.get("eu");
         Backup backup = Backup.of(eu, "q-eu");
 
         for (Registry registry : List.of(eu, mesh.regions.get("us"), backup.load(eu.nowMs))) {
             assertThat(Backup.recover(registry, backup.recovery()).error().getHint())
-                    .contains("--leave-replication");
+                    .contains("--rejoin", "--leave-replication");
             assertThat(Backup.recover(registry, backup.recovery().setLeaveReplication(true))
                             .error())
                     .isNull();

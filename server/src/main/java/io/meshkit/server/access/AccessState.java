@@ -6,10 +6,13 @@ import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.access.Grants;
+import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.access.TokenKind;
 import io.meshkit.domain.bootstrap.JoinTokenKind;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.replication.RegionRecovery;
+import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.clock.NodeClock;
@@ -17,12 +20,14 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.WorkloadCertificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's cached view of the replicated access-control records (roles, bindings and tokens). It is used to
@@ -49,6 +54,9 @@ public final class AccessState implements ApplyListener {
 
     private volatile Cache cache = new Cache(-1);
 
+    /** Whether this is a recovered region whose access records are still out of date. */
+    private volatile boolean isRegionRecovering;
+
     /** A bearer token's principal and the SHA-256 hash of its text. */
     record Token(String principal, ByteString sha256) {}
 
@@ -69,7 +77,7 @@ public final class AccessState implements ApplyListener {
         this.accessFile = accessFile;
         this.replica = replica;
         this.clock = clock;
-        readRevision();
+        readState();
     }
 
     /** Returns the clock by which credentials and bindings expire on this node. */
@@ -79,6 +87,9 @@ public final class AccessState implements ApplyListener {
 
     @Override
     public void onApplied(long index, Applied applied) {
+        if (isRegionRecovering && applied.concernsRegions()) {
+            readState();
+        }
         for (AuditEntry entry : applied.entries()) {
             for (RecordChange change : entry.getChangesList()) {
                 if (KINDS.contains(change.getKind())) {
@@ -91,12 +102,13 @@ public final class AccessState implements ApplyListener {
 
     @Override
     public void onStateReplaced(long index) {
-        readRevision();
+        readState();
     }
 
-    private void readRevision() {
+    private void readState() {
         try (StoreSnapshot view = replica.snapshot()) {
             advanceRevision(StateMeta.accessRevision(view));
+            isRegionRecovering = RegionStates.row(view).getRecovering();
         }
     }
 
@@ -138,6 +150,18 @@ public final class AccessState implements ApplyListener {
             current.grants().put(caller, loadedValue);
         }
         return loadedValue;
+    }
+
+    boolean isRegionRecovering() {
+        return isRegionRecovering;
+    }
+
+    /** Returns an error if this region was recovered and cannot serve the call yet, otherwise null. */
+    @Nullable
+    ErrorDetail checkRegionRecovered(@Nullable Grants grants, RpcRule rule) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return RegionRecovery.checkCall(view, grants, rule, clock.millis());
+        }
     }
 
     /** Returns the token with this id, if the local replica has it. */

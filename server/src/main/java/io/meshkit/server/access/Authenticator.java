@@ -40,9 +40,16 @@ public final class Authenticator {
     /**
      * Authenticates the caller and checks the rule.
      *
-     * @throws RegistryException UNAUTHENTICATED or FORBIDDEN
+     * @throws RegistryException UNAUTHENTICATED or FORBIDDEN; NO_QUORUM while a recovered region waits for the primary
      */
     public Principal authorize(PresentedCredentials credentials, RpcRule rule) {
+        if (accessState.isRegionRecovering() && !isAnonymous(credentials)) {
+            ErrorDetail unavailable =
+                    accessState.checkRegionRecovered(evaluate(credentials, rule).grants(), rule);
+            if (unavailable != null) {
+                throw new RegistryException(unavailable);
+            }
+        }
         Verdict verdict = evaluate(credentials, rule);
         // The local replica may not have a new token or grant yet. Catch up with the leader (rate-limited), and check
         // again.

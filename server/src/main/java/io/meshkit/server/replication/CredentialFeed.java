@@ -33,6 +33,7 @@ final class CredentialFeed implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
     private volatile String problem = "";
+    private volatile boolean hasCopiedAll;
     private long sinceRevision;
 
     CredentialFeed(Regions regions, RegionLink source, LeaderLog log) {
@@ -53,6 +54,11 @@ final class CredentialFeed implements AutoCloseable {
     /** Returns why copying fails although the region is reachable, or an empty string. */
     String problem() {
         return source.lastResult().status().getReachable() ? problem : "";
+    }
+
+    /** Returns true once the feed has copied everything that the region had when the feed started. */
+    boolean hasCopiedAll() {
+        return hasCopiedAll;
     }
 
     private void run() {
@@ -93,6 +99,7 @@ final class CredentialFeed implements AutoCloseable {
             page = copyPage(page.getNextKey());
         }
         sinceRevision = revision;
+        hasCopiedAll = true;
     }
 
     private ListSharedCredentialsResponse copyPage(ByteString fromKey) {

@@ -156,7 +156,19 @@ public final class Regions implements ApplyListener {
     RegionState localState(StoreView view) {
         RegionState.Builder local =
                 RegionStates.storedStatus(view).setQuorumId(quorumId).setPrincipal(identity.principal());
-        return local.setTrouble(describeProblem(local.getRegion())).build();
+        String problem = describeProblem(local.getRegion());
+        return local.setTrouble(local.getRecovering() ? describeRecovery(local.getRegion(), problem) : problem)
+                .build();
+    }
+
+    private String describeRecovery(String localRegion, String problem) {
+        String waiting = localRegion + " was recovered, and serves no clients until ";
+        if (newestTopology.primary().equals(localRegion)) {
+            return waiting
+                    + "it reaches a new primary. Unless one was promoted already, run in another region: omnirelay mesh clusters promote REGION --force";
+        }
+        return waiting + "it has copied the primary's records and revocations"
+                + (problem.isEmpty() ? "" : "; " + problem);
     }
 
     private String describeProblem(String localRegion) {

@@ -5,6 +5,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.bootstrap.CertificateKind;
+import io.meshkit.domain.kernel.FeatureGatedFields;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.IndexScans;
@@ -88,7 +89,10 @@ public record ReplicationRpcHandlers(
                             .clearObserved()
                             .addAllObserved(statuses.isEmpty() ? List.of(RegionStatus.getDefaultInstance()) : statuses)
                             .build();
-            return new RequestPreprocessors.PreprocessedRequest(requestWithStatuses, UnaryOperator.identity());
+            // The statuses may have fields of a feature level that this region has not reached.
+            Message supportedRequest = FeatureGatedFields.FOR_COMMANDS.stripFieldsAbove(
+                    regions.localState().getFeatureLevel(), requestWithStatuses);
+            return new RequestPreprocessors.PreprocessedRequest(supportedRequest, UnaryOperator.identity());
         });
         result.computeIfPresent(
                 NodeRpcHandlers.handlerKey(RevokeCertificatesRequest.getDefaultInstance()),

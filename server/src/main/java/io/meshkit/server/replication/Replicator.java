@@ -6,6 +6,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.replication.CredentialCopies;
+import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.replication.RegionSteps;
 import io.meshkit.server.rpc.leader.LeaderLog;
 import io.meshkit.server.rpc.leader.ReadBarrier;
@@ -15,6 +16,9 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.AdvanceFailoverRequest;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.DropCredentialCopiesRequest;
+import io.meshkit.v1.FinishRegionRecoveryRequest;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
 import java.nio.file.Path;
@@ -118,6 +122,7 @@ public final class Replicator implements AutoCloseable {
             if (isReplicationConfigured && log.replica().isLeader()) {
                 runLeaderStep();
                 shareCredentials();
+                finishRecovery();
             } else {
                 switchFeedTo(null);
                 copyCredentialsFrom(List.of());
@@ -173,6 +178,33 @@ public final class Replicator implements AutoCloseable {
             propose(log, DropCredentialCopiesRequest.getDefaultInstance());
             regions.wakeReplicator();
         }
+    }
+
+    /** Lets a recovered region serve clients, once it has the primary's records and revocations. */
+    private void finishRecovery() {
+        try (StoreSnapshot view = log.replica().snapshot()) {
+            RegionRow row = RegionStates.row(view);
+            if (!row.getRecovering() || !RegionStates.hasConsistentCopy(row.getRole())) {
+                return;
+            }
+            // A region that an operator has promoted meanwhile has no primary to wait for.
+            if (row.getRole() == RegionRole.REGION_ROLE_FOLLOWER && !hasCurrentCredentials(view)) {
+                return;
+            }
+        }
+        updateTrust.run();
+        propose(log, FinishRegionRecoveryRequest.getDefaultInstance());
+        LOG.info("region {} has finished its recovery, and serves clients again", regions.name());
+    }
+
+    private boolean hasCurrentCredentials(StoreSnapshot view) {
+        if (!CredentialCopies.areShared(view)) {
+            return !CredentialCopies.mayHaveCopies(view);
+        }
+        return regions.link(regions.newestTopology().primary())
+                .map(credentialFeeds::get)
+                .filter(CredentialFeed::hasCopiedAll)
+                .isPresent();
     }
 
     /** Runs one credential feed for each source, and stops all others. Publishes the first problem that a feed has. */

@@ -60,10 +60,14 @@ public final class RegionJoining {
     public ReplicationMutationResponse add(
             String name, Session followerSession, boolean replace, MutationOptions options) {
         RegionState followerState = Regions.status(followerSession).getOwn();
-        requireJoinable(name, Regions.status(primary).getOwn(), followerState);
+        RegionState primaryState = Regions.status(primary).getOwn();
+        requireJoinable(name, primaryState, followerState);
+        Regions.fencingWarning(primaryState, name, followerState)
+                .ifPresent(warning -> streams.err().println("warning: " + warning));
         var method = ReplicationServiceGrpc.getAddRegionMethod();
         AddRegionRequest request = AddRegionRequest.newBuilder()
                 .setRegion(buildRegion(name, followerState, followerSession))
+                .setHighestIssued(Regions.canRaiseFencingFloor(primaryState) ? followerState.getHighestIssued() : 0)
                 .build();
         // Etags, request ids and approvals are meant for the primary.
         MutationOptions followerOptions = MutationOptions.newBuilder()
@@ -169,7 +173,7 @@ public final class RegionJoining {
 
     /** Describes why the region has not finished its initial copy of the records, or returns empty if it has. */
     public static Optional<Poller.UnmetCondition> checkInitialCopy(RegionState regionState) {
-        if (regionState.getRole() == RegionRole.REGION_ROLE_FOLLOWER
+        if ((regionState.getRole() == RegionRole.REGION_ROLE_FOLLOWER && !regionState.getRecovering())
                 || regionState.getRole() == RegionRole.REGION_ROLE_PRIMARY) {
             return Optional.empty();
         }

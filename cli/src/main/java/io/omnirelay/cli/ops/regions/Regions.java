@@ -18,12 +18,16 @@ import io.omnirelay.cli.common.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Helpers that fetch and interpret a quorum's replication status. A region is a quorum that takes part in replication,
  * as the primary or as a follower.
  */
 public final class Regions {
+    /** The feature level from which a primary continues above the fencing tokens of other regions. */
+    private static final int FENCING_FLOOR_LEVEL = 5;
+
     private Regions() {}
 
     /** Fetches the status of all regions. The response's {@code own} field is the state of the queried quorum. */
@@ -86,9 +90,13 @@ public final class Regions {
      */
     public static List<String> warnings(GetReplicationStatusResponse status) {
         List<String> warnings = new ArrayList<>();
+        RegionState primary = statusOf(
+                        status, currentEpoch(status.getOwn().getReplication()).getRegion())
+                .getState();
         for (RegionStatus region : status.getRegionsList()) {
             String name = region.getRegion();
             RegionState state = region.getState();
+            fencingWarning(primary, name, state).ifPresent(warnings::add);
             if (!region.getReachable()) {
                 warnings.add(name + " does not answer: " + region.getProblem());
             } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
@@ -112,6 +120,23 @@ public final class Regions {
         // Drift is a cluster record that contradicts its region's role.
         warnings.addAll(status.getDriftList());
         return warnings;
+    }
+
+    static boolean canRaiseFencingFloor(RegionState primary) {
+        return primary.getFeatureLevel() >= FENCING_FLOOR_LEVEL;
+    }
+
+    /** Returns a warning if the primary cannot move past the fencing tokens that the region has issued on its own. */
+    static Optional<String> fencingWarning(RegionState primary, String name, RegionState region) {
+        if (primary.getRole() != RegionRole.REGION_ROLE_PRIMARY
+                || canRaiseFencingFloor(primary)
+                || region.getHighestIssued() <= primary.getIssuesAbove()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                name + " may have issued higher fencing tokens than " + primary.getRegion()
+                        + ", which needs feature level " + FENCING_FLOOR_LEVEL
+                        + " to continue above them. Upgrade all regions, and run in each, the primary last: omnirelay quorum upgrade finalize");
     }
 
     public static String formatChangeCount(long count) {

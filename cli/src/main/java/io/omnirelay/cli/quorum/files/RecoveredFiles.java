@@ -78,6 +78,11 @@ public final class RecoveredFiles {
         return warnings;
     }
 
+    /** Returns true if {@code quorum link} has prepared the lost quorum for replication with other regions. */
+    public boolean hasRegionLink() {
+        return templateDirectories.stream().anyMatch(node -> Files.exists(node.resolve("tls/link.pem")));
+    }
+
     /** Creates the node's directory, and returns the path for its data. */
     public Path createDataPath(String node) throws IOException {
         SecretFiles.createDirectories(staging.node(node));
