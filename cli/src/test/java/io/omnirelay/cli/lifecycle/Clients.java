@@ -32,7 +32,7 @@ final class Clients implements AutoCloseable {
     /** Tokens and certificates that last so long outlive one step of time, and expire during the second. */
     private static final Duration LIFETIME = Duration.ofDays(80);
 
-    private static final String WHO_AM_I = "/meshkit/access/whoami";
+    static final String WHO_AM_I = "/meshkit/access/whoami";
     private static final long WRITE_INTERVAL_MS = 200;
 
     private final Path directory;
@@ -125,11 +125,19 @@ final class Clients implements AutoCloseable {
 
     /** Every node accepts the current credentials and none of the others, and the running applications can write. */
     void check() throws IOException, GeneralSecurityException {
-        Path admin = operator.directory();
+        checkSharedCredentials(operator.members());
         for (Endpoint node : operator.members()) {
+            assertAccepted(adminToken(), WHO_AM_I, node, operator.directory());
+        }
+        applications.forEach(Application::write);
+    }
+
+    /** Checks the credentials that are valid in every region, and those that are valid in none. */
+    void checkSharedCredentials(List<Endpoint> nodes) throws IOException, GeneralSecurityException {
+        Path admin = operator.directory();
+        for (Endpoint node : nodes) {
             // After a linearizable read, the node knows every token and revocation.
             assertAccepted(adminCertificate(), "/meshkit/config", node, admin);
-            assertAccepted(adminToken(), WHO_AM_I, node, admin);
             assertAccepted(teamToken(), WHO_AM_I, node, team);
             assertAccepted(workloadCertificate(), WHO_AM_I, node, workload());
             for (Identity identity : refused) {
@@ -138,7 +146,6 @@ final class Clients implements AutoCloseable {
                         .isIn(401, Identity.NO_HANDSHAKE);
             }
         }
-        applications.forEach(Application::write);
     }
 
     private static void assertAccepted(Identity identity, String path, Endpoint node, Path context)

@@ -28,6 +28,12 @@ final class Hosts {
 
     /** The addresses {@code 127.0.SUBNET.*}, and the base port of every node. */
     record Network(int subnet, int port) {
+        private static final int SECOND_REGION_OFFSET = 128;
+
+        Network ofSecondRegion() {
+            return new Network(subnet + SECOND_REGION_OFFSET, port);
+        }
+
         static Network of(int subnet) {
             Integer port = Integer.getInteger("lifecycle.port");
             return new Network(subnet, port == null ? TestPorts.base(1) : port);
@@ -60,10 +66,14 @@ final class Hosts {
         return "127.0." + network.subnet() + "." + ++addresses;
     }
 
-    /** Creates a quorum, and starts it. */
-    void create(int count) throws Exception {
+    /** Creates the files of a quorum. */
+    void init(int count) throws IOException {
         DurableFiles.deleteTree(operator.directory());
         operator.ok("quorum init --data " + operator.directory() + " " + newAddresses(count));
+    }
+
+    /** Starts the quorum that {@link #init} has created. */
+    void launch() throws Exception {
         install(List.of());
         forAll(members, host -> host.start(clocks, true));
         awaitReady(members);

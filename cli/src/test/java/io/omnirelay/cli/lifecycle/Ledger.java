@@ -26,15 +26,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Writes to the registry, and remembers what it held at each revision. */
 final class Ledger {
     private static final MutationOptions NONE = MutationOptions.getDefaultInstance();
 
-    private final Supplier<MeshKitClient> client;
+    private final Supplier<MeshKitClient> home;
     private final Random random;
     private final Numbers numbers = new Numbers();
 
@@ -44,6 +46,9 @@ final class Ledger {
     /** The config documents, each with the number of the write that set it. */
     private Map<String, Integer> state = Map.of();
 
+    /** A client of the second region while that is the primary. Its revisions are its own, and are not recorded. */
+    private @Nullable Supplier<MeshKitClient> otherPrimary;
+
     private long since = 1;
     private long revision = 1;
     private long lastWrite;
@@ -52,8 +57,8 @@ final class Ledger {
     /** The revisions {@code [first, last]}. */
     private record Period(long first, long last, Map<String, Integer> state) {}
 
-    Ledger(Supplier<MeshKitClient> client, Random random) {
-        this.client = client;
+    Ledger(Supplier<MeshKitClient> home, Random random) {
+        this.home = home;
         this.random = random;
     }
 
@@ -69,17 +74,36 @@ final class Ledger {
         return lastWrite;
     }
 
+    private MeshKitClient client() {
+        return otherPrimary == null ? home.get() : otherPrimary.get();
+    }
+
+    /** The second region has become the primary. */
+    void failedOver(Supplier<MeshKitClient> primary) {
+        past.add(new Period(since, revision, state));
+        otherPrimary = primary;
+    }
+
+    /** The first region is the primary again. */
+    void failedBack() {
+        otherPrimary = null;
+        since = readRevision();
+        revision = since;
+    }
+
     Map<String, Integer> read() {
-        return client.get()
-                .config()
+        return read(client());
+    }
+
+    static Map<String, Integer> read(MeshKitClient quorum) {
+        return quorum.config()
                 .list(ListConfigRequest.getDefaultInstance())
                 .collect(Collectors.toMap(ConfigDocument::getName, document ->
                         (int) document.getDocument().getFieldsOrThrow("write").getNumberValue()));
     }
 
     private long readRevision() {
-        return client.get()
-                .call(QuorumServiceGrpc.getGetStateHashMethod(), GetStateHashRequest.getDefaultInstance())
+        return client().call(QuorumServiceGrpc.getGetStateHashMethod(), GetStateHashRequest.getDefaultInstance())
                 .getReadInfo()
                 .getRevision();
     }
@@ -124,14 +148,18 @@ final class Ledger {
         MutationResult result;
         if (next.containsKey(name) && random.nextInt(3) == 0) {
             next.remove(name);
-            result = client.get().config().delete(name, NONE).getResult();
+            result = client().config().delete(name, NONE).getResult();
         } else {
             next.put(name, ++writes);
             Struct patch = Struct.newBuilder()
                     .putFields(
                             "write", Value.newBuilder().setNumberValue(writes).build())
                     .build();
-            result = client.get().config().patch(name, patch, NONE).getResult();
+            result = client().config().patch(name, patch, NONE).getResult();
+        }
+        if (otherPrimary != null) {
+            state = next;
+            return;
         }
         lastWrite = result.getRevision();
         numbers.issued("revision", lastWrite);
@@ -156,9 +184,17 @@ final class Ledger {
     /** The documents are as expected, a lease is granted, and its fencing token and an owner epoch are new. */
     void check() {
         assertThat(read()).as("the config documents").isEqualTo(state);
+        issueNumbers(client(), this::changed);
+    }
+
+    /** Takes a fencing token and an owner epoch from a quorum whose changes will be discarded. */
+    void issueNumbers(MeshKitClient quorum) {
+        issueNumbers(quorum, result -> {});
+    }
+
+    private void issueNumbers(MeshKitClient quorum, Consumer<MutationResult> onChange) {
         String name = "p" + ++writes;
-        changed(client.get()
-                .call(
+        onChange.accept(quorum.call(
                         PeerServiceGrpc.getRegisterPeerMethod(),
                         RegisterPeerRequest.newBuilder()
                                 .setPeer(Peer.newBuilder().setId(name))
@@ -169,22 +205,20 @@ final class Ledger {
                 .setShardId("s")
                 .setOwnerNodeId(name)
                 .build();
-        ShardMutationResponse owned = client.get().shards().upsert(shard, NONE);
-        changed(owned.getResult());
+        ShardMutationResponse owned = quorum.shards().upsert(shard, NONE);
+        onChange.accept(owned.getResult());
         numbers.issued("owner epoch", owned.getShard().getOwnerEpoch());
-        CampaignResponse elected = client.get()
-                .call(
-                        LeadershipServiceGrpc.getCampaignMethod(),
-                        CampaignRequest.newBuilder()
-                                .setScope(name)
-                                .setCandidateId(name)
-                                .setTtl(Durations.fromSeconds(600))
-                                .build());
-        changed(elected.getResult());
+        CampaignResponse elected = quorum.call(
+                LeadershipServiceGrpc.getCampaignMethod(),
+                CampaignRequest.newBuilder()
+                        .setScope(name)
+                        .setCandidateId(name)
+                        .setTtl(Durations.fromSeconds(600))
+                        .build());
+        onChange.accept(elected.getResult());
         numbers.issued("fencing token", elected.getFencingToken());
         // A restore would wait for the leader.
-        changed(client.get()
-                .call(
+        onChange.accept(quorum.call(
                         LeadershipServiceGrpc.getResignMethod(),
                         ResignRequest.newBuilder()
                                 .setScope(name)
@@ -195,7 +229,9 @@ final class Ledger {
     }
 
     private void changed(MutationResult result) {
-        revision = result.getRevision();
-        numbers.issued("revision", revision);
+        if (otherPrimary == null) {
+            revision = result.getRevision();
+            numbers.issued("revision", revision);
+        }
     }
 }

@@ -35,6 +35,7 @@ final class LifeCycle {
     private final Backups backups;
     private final Rotations rotations;
     private final Recoveries recoveries;
+    private final TwoRegions regions;
 
     /** What the cold copy holds; null if there is none, or if credentials, members or clocks have changed since. */
     private @Nullable Map<String, Integer> coldState;
@@ -56,6 +57,12 @@ final class LifeCycle {
         this.backups = new Backups(directory, operator, clients, clocks, ledger, random);
         this.rotations = new Rotations(directory, operator, hosts, clients);
         this.recoveries = new Recoveries(directory, operator, hosts, clients, rotations, clocks, ledger);
+        this.regions = new TwoRegions(
+                new Site("eu", operator, hosts),
+                Site.create("us", operator.onMachine(directory.resolve("us")), network.ofSecondRegion(), clocks),
+                clients,
+                ledger,
+                random);
     }
 
     /**
@@ -67,7 +74,7 @@ final class LifeCycle {
             throws Exception {
         LifeCycle life = new LifeCycle(sequence, directory, network, clocks);
         try {
-            life.create();
+            life.create(sequence.steps().getFirst());
             life.take(sequence.steps());
             ending.check(life);
             life.end();
@@ -84,28 +91,54 @@ final class LifeCycle {
         }
     }
 
-    private void create() throws Exception {
+    private void create(Step next) throws Exception {
         clocks.correct();
-        hosts.create(size);
+        hosts.init(size);
+        if (next.kind() == Step.Kind.REGION) {
+            regions.launch();
+        } else {
+            hosts.launch();
+        }
         clients.create();
     }
 
     private void end() throws Exception {
         clients.close();
-        hosts.stop();
+        try {
+            regions.stop();
+        } finally {
+            hosts.stop();
+        }
     }
 
     void take(List<Step> steps) throws Exception {
         for (Step step : steps) {
             operator.note("--- " + step);
-            if (step.kind() == Step.Kind.CHANGE || step.kind() == Step.Kind.DISASTER) {
+            if (step.kind() != Step.Kind.DATA && step.kind() != Step.Kind.BACKUP) {
                 coldState = null;
             }
+            prepareRegions(step);
             take(step);
+            regions.check();
             rotations.check();
             clients.check();
             ledger.check();
             hosts.members().forEach(host -> host.node().assertNotHalted());
+        }
+    }
+
+    private void prepareRegions(Step step) throws Exception {
+        if (step.kind() == Step.Kind.REGION) {
+            if (!regions.exist()) {
+                rebuild(step);
+            }
+        } else if (regions.exist()) {
+            regions.failBack();
+            if (!step.worksWithRegions()) {
+                regions.removeSecond();
+                // A recovery from an earlier backup would be that of a region.
+                backups.save("");
+            }
         }
     }
 
@@ -127,7 +160,7 @@ final class LifeCycle {
             case INTERRUPT_AND_REPEAT -> backups.interruptAndRepeat();
             case TAKE_COLD_COPY -> takeColdCopy();
             case ROLL_BACK -> rollBack();
-            case REBUILD -> rebuild();
+            case REBUILD -> rebuild(step);
             case RECOVER_FROM_SURVIVOR -> recoveries.fromSurvivor(any(hosts.members()), false);
             case RECOVER_OVER_SURVIVOR -> recoveries.fromSurvivor(any(hosts.members()), true);
             case RECOVER_WITH_FORMER_MEMBER -> recoveries.withFormerMember();
@@ -157,6 +190,12 @@ final class LifeCycle {
             case JUMP_CLOCKS -> change(() -> age(true));
             case RUN_AHEAD -> clocks.runAhead(WRONG_BY);
             case REPAIR_CLOCK -> repairClock();
+            case PROMOTE_REGION -> regions.promote();
+            case FORCE_REGION -> regions.force();
+            case RECOVER_FOLLOWER -> regions.recoverFollower();
+            case RECOVER_FOLLOWER_INTERRUPTED -> regions.recoverFollowerInterrupted();
+            case RECOVER_PRIMARY -> regions.recoverPrimary();
+            case RECOVER_INDEPENDENT -> regions.recoverIndependent();
         }
     }
 
@@ -260,11 +299,11 @@ final class LifeCycle {
         }
     }
 
-    private void rebuild() throws Exception {
+    private void rebuild(Step step) throws Exception {
         clients.abandon();
         rotations.abandon();
         hosts.stop();
-        create();
+        create(step);
         ledger.reverted(Map.of());
     }
 

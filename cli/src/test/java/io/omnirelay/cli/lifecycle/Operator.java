@@ -7,6 +7,7 @@ import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,9 +22,14 @@ final class Operator {
 
     private final Path directory;
     private final Cli cli;
-    private final List<String> transcript = new CopyOnWriteArrayList<>();
+    private final List<String> transcript;
 
     Operator(Path home) {
+        this(home, new CopyOnWriteArrayList<>());
+    }
+
+    private Operator(Path home, List<String> transcript) {
+        this.transcript = transcript;
         this.directory = home.resolve("admin");
         this.cli = new Cli(home).with("OMNIRELAY_CONTEXT", directory.toString());
         String archive = System.getProperty(CLASS_ARCHIVE);
@@ -32,6 +38,11 @@ final class Operator {
                     "OMNIRELAY_SERVER_JAVA_OPTS",
                     Cli.NODE_OPTIONS + " -XX:+AutoCreateSharedArchive -XX:SharedArchiveFile=" + archive);
         }
+    }
+
+    /** Returns the administrator of another quorum, whose commands go into the same transcript. */
+    Operator onMachine(Path home) throws IOException {
+        return new Operator(Files.createDirectories(home), transcript);
     }
 
     /** The quorum's directory. No node runs from it. */

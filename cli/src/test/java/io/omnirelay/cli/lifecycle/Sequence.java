@@ -21,6 +21,11 @@ record Sequence(long seed, int members, List<Step> steps) {
             "CHANGE DATA BACKUP DATA CHANGE DISASTER",
             "DATA BACKUP DATA DATA BACKUP CHANGE DATA DISASTER DATA DATA");
 
+    /** A second region is slow, so only one in this many sequences begins with steps that need it. */
+    private static final int REGION_INTERVAL = 16;
+
+    private static final int REGION_STEPS = 3;
+
     static Sequence of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Step> steps = Stream.of(SHAPES.get(random.nextInt(SHAPES.size())).split(" "))
@@ -28,7 +33,12 @@ record Sequence(long seed, int members, List<Step> steps) {
                 .toList();
         // Three members take about three times as long as one.
         boolean hasThree = steps.contains(Step.RECOVER_WITH_FORMER_MEMBER) || random.nextInt(12) == 0;
-        return new Sequence(seed, hasThree ? 3 : 1, steps);
+        Stream<Step> regionSteps = Stream.generate(() -> draw(Step.Kind.REGION, random))
+                .limit(seed % REGION_INTERVAL == 0 ? REGION_STEPS : 0);
+        return new Sequence(
+                seed,
+                hasThree ? 3 : 1,
+                Stream.concat(regionSteps, steps.stream()).toList());
     }
 
     private static Step draw(Step.Kind kind, SplittableRandom random) {

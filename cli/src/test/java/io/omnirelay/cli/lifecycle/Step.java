@@ -1,5 +1,7 @@
 package io.omnirelay.cli.lifecycle;
 
+import java.util.Set;
+
 /** Something that happens to a quorum. A step first does what it depends on, so any order of steps is valid. */
 enum Step {
     WRITE(Kind.DATA, 3),
@@ -54,14 +56,28 @@ enum Step {
     JUMP_CLOCKS(Kind.CHANGE, 1),
     /** The nodes' clocks are wrong until a repair, a recovery, or a step that issues certificates. */
     RUN_AHEAD(Kind.CHANGE, 4),
-    REPAIR_CLOCK(Kind.CHANGE, 1);
+    REPAIR_CLOCK(Kind.CHANGE, 1),
+
+    PROMOTE_REGION(Kind.REGION, 3),
+    /** The primary has issued fencing tokens that the follower has not seen. It rejoins afterwards. */
+    FORCE_REGION(Kind.REGION, 2),
+    /** Recovers the follower with {@code --rejoin}. */
+    RECOVER_FOLLOWER(Kind.REGION, 2),
+    /** As {@link #RECOVER_FOLLOWER}, but the primary is down at first, and the follower restarts while it waits. */
+    RECOVER_FOLLOWER_INTERRUPTED(Kind.REGION, 1),
+    /** Recovers the primary with {@code --rejoin}, and only then promotes the follower. */
+    RECOVER_PRIMARY(Kind.REGION, 2),
+    /** Recovers the follower with {@code --leave-replication}, takes a lock there, and adds it again. */
+    RECOVER_INDEPENDENT(Kind.REGION, 2);
 
     enum Kind {
         DATA,
         BACKUP,
         DISASTER,
         /** Of credentials, members or clocks. */
-        CHANGE
+        CHANGE,
+        /** Needs a second region. */
+        REGION
     }
 
     private final Kind kind;
@@ -79,6 +95,14 @@ enum Step {
     /** How often it is drawn, compared with the other steps of its kind. */
     int weight() {
         return weight;
+    }
+
+    /** Before any other step, the second region is taken out. */
+    boolean worksWithRegions() {
+        return kind == Kind.REGION
+                || kind == Kind.BACKUP
+                || Set.of(WRITE, RESTORE_NEWEST, RESTORE_REVISION, RENEW_WORKLOAD, REPLACE_TOKEN, REPLACE_WORKLOAD)
+                        .contains(this);
     }
 
     boolean movesSystemClock() {

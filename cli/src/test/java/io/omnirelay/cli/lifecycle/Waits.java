@@ -3,6 +3,7 @@ package io.omnirelay.cli.lifecycle;
 import io.meshkit.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.awaitility.core.ThrowingRunnable;
 
 /** Waits for what nodes do in the background. The limit is short, so that a fault delays other sequences little. */
 final class Waits {
@@ -14,7 +15,7 @@ final class Waits {
         Await.every(20).atMost(LIMIT).alias(what).until(condition);
     }
 
-    static void untilAsserted(Runnable assertion) {
-        Await.every(100).atMost(LIMIT).untilAsserted(assertion::run);
+    static void untilAsserted(ThrowingRunnable assertion) {
+        Await.every(100).atMost(LIMIT).untilAsserted(assertion);
     }
 }
