@@ -63,8 +63,8 @@ record RecoveryNotice(
     private List<String> clockWarnings() {
         return report.getFirstRevision() <= TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis())
                 ? List.of()
-                : List.of(
-                        "The source's fencing tokens are ahead of this machine's clock, so a second recovery from it could repeat tokens. Check the clock, and use this source only once.");
+                : List.of("The source's fencing tokens are ahead of this machine's clock, so a second recovery from it"
+                        + " could repeat tokens. Check the clock, and use this source only once.");
     }
 
     private List<String> regionWarnings() {
@@ -75,11 +75,13 @@ record RecoveryNotice(
         if (rejoins()) {
             return others.contains(Regions.currentEpoch(report.getReplication()).getRegion())
                     ? List.of()
-                    : List.of(
-                            "This region was the primary at that revision. It waits until another region is promoted, and then discards the changes which that region lacks. They remain in its audit history.");
+                    : List.of("This region was the primary at that revision. It waits until another region is promoted,"
+                            + " and then discards the changes which that region lacks. They remain in its"
+                            + " audit history.");
         }
         String independence =
-                "The recovered quorum is independent: it accepts writes, grants locks that may have a holder in another region, and accepts credentials that were revoked there.";
+                "The recovered quorum is independent: it accepts writes, grants locks that may have a holder in"
+                        + " another region, and accepts credentials that were revoked there.";
         if (!others.isEmpty()) {
             return List.of(
                     independence + " If " + String.join(" or ", others) + " still exists, use --rejoin instead.");
@@ -109,15 +111,15 @@ record RecoveryNotice(
                         .map(member -> member.node() + " at " + member.host() + ":" + member.httpsPort())
                         .collect(Collectors.joining(", ")));
         if (rejoins()) {
-            out.println(
-                    "The quorum rejoins its replication as a follower. It serves no clients until the primary's records have replaced its own.");
-            out.println(
-                    "Lost: every change after revision " + report.getLastRevision()
-                            + " that was not replicated. Unless credentials are shared, one that was revoked later is valid again. One that this region first issued later is not valid here.");
+            out.println("The quorum rejoins its replication as a follower. It serves no clients until the primary's"
+                    + " records have replaced its own.");
+            out.println("Lost: every change after revision " + report.getLastRevision()
+                    + " that was not replicated. Unless credentials are shared, one that was revoked later is"
+                    + " valid again. One that this region first issued later is not valid here.");
         } else {
-            out.println(
-                    "Lost: every change after revision " + report.getLastRevision()
-                            + ". A credential that was revoked later is valid again, and one that was first issued later is not.");
+            out.println("Lost: every change after revision " + report.getLastRevision()
+                    + ". A credential that was revoked later is valid again, and one that was first issued"
+                    + " later is not.");
             long seconds = Math.ceilDiv(report.getLeaseWaitMs(), 1_000);
             out.println("Leaders and workers lose their leases and register again"
                     + (seconds == 0 ? "." : ", after at most " + Names.format(Durations.fromSeconds(seconds)) + "."));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegionContext {
     private static final long RETRY_DELAY_MS = 100;
 
-    /** More numbers than a primary can issue in hours, and so more than a forced failover usually loses. */
+    /** A primary needs hours at its highest rate to count this far, so a forced failover rarely loses as much. */
     private static final long UNREPLICATED_NUMBERS_MAX = 10_000_000_000L;
 
     private final StoreView view;
@@ -211,7 +211,7 @@ public final class RegionContext {
         counters.epochBase = Math.max(counters.epochBase, counters.lastModRevision);
     }
 
-    /** Makes this region continue above the numbers that another quorum has issued, and returns false if it already does. */
+    /** Moves the counters past the numbers that another quorum has issued. Returns false if they already are. */
     public boolean raiseCountersAbove(long highestIssued) {
         if (highestIssued <= FencingFloor.issuesAbove(counters.issuedCounters())) {
             return false;

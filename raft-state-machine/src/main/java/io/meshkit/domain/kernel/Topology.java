@@ -117,7 +117,8 @@ public record Topology(Replication record) {
         return Errors.of(
                 ErrorCode.NO_QUORUM,
                 "region " + localRegion
-                        + " was recovered, and serves no clients until it has copied the primary's records and revocations",
+                        + " was recovered, and serves no clients until it has copied the primary's records and"
+                        + " revocations",
                 "use another region, or retry later; omnirelay mesh replication status shows what it is waiting for");
     }
 

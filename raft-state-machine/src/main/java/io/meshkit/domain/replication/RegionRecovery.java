@@ -50,8 +50,10 @@ public final class RegionRecovery {
                 .orElse(null);
         if (region == null || record.getRegionsCount() == 1) {
             return Errors.precondition(
-                    "the source is from a time when this quorum was not one of several regions, so it knows no primary to follow",
-                    "recover from another source, or with --leave-replication and then: omnirelay mesh replication add");
+                    "the source is from a time when this quorum was not one of several regions, so it knows no"
+                            + " primary to follow",
+                    "recover from another source, or with --leave-replication and then: omnirelay mesh replication"
+                            + " add");
         }
         context.region()
                 .row(RegionHandlers.newRegionRow(region, record.getScope())

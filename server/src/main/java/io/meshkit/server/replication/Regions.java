@@ -165,7 +165,8 @@ public final class Regions implements ApplyListener {
         String waiting = localRegion + " was recovered, and serves no clients until ";
         if (newestTopology.primary().equals(localRegion)) {
             return waiting
-                    + "it reaches a new primary. Unless one was promoted already, run in another region: omnirelay mesh clusters promote REGION --force";
+                    + "it reaches a new primary. Unless one was promoted already, run in another region: omnirelay"
+                    + " mesh clusters promote REGION --force";
         }
         return waiting + "it has copied the primary's records and revocations"
                 + (problem.isEmpty() ? "" : "; " + problem);

@@ -133,10 +133,10 @@ public final class Regions {
                 || region.getHighestIssued() <= primary.getIssuesAbove()) {
             return Optional.empty();
         }
-        return Optional.of(
-                name + " may have issued higher fencing tokens than " + primary.getRegion()
-                        + ", which needs feature level " + FENCING_FLOOR_LEVEL
-                        + " to continue above them. Upgrade all regions, and run in each, the primary last: omnirelay quorum upgrade finalize");
+        return Optional.of(name + " may have issued higher fencing tokens than " + primary.getRegion()
+                + ", which needs feature level " + FENCING_FLOOR_LEVEL
+                + " to continue above them. Upgrade all regions, and run in each, the primary last: omnirelay"
+                + " quorum upgrade finalize");
     }
 
     public static String formatChangeCount(long count) {
