@@ -50,12 +50,17 @@ final class Host {
     }
 
     /** @param isNew whether this is the first start of a node that was just created */
-    void start(NodeClock clock, boolean isNew) throws Exception {
+    void start(NodeClock clock, boolean isNew, String... moreSettings) throws Exception {
         List<String> settings = new ArrayList<>(SETTINGS);
+        settings.addAll(List.of(moreSettings));
         if (!isNew) {
             settings.add("node.initial-state=existing");
         }
         node = new EmbeddedNode(files.resolve("server.yaml"), settings, clock);
+    }
+
+    void restart(NodeClock clock, String... moreSettings) throws Exception {
+        start(clock, /* isNew= */ false, moreSettings);
     }
 
     EmbeddedNode node() {

@@ -143,6 +143,12 @@ final class Hosts {
         return oldest;
     }
 
+    /** The command is refused until the leader has given up adding the member. */
+    void removeStopped(Host host) {
+        operator.eventually("quorum members remove " + host.name() + " --yes");
+        members.remove(host);
+    }
+
     /** With fewer than three members, the others could not give the data back, so the member keeps it. */
     void loseDisk(Host host) throws Exception {
         host.stop();
@@ -153,7 +159,7 @@ final class Hosts {
         makeLeader(host);
     }
 
-    private void makeLeader(Host host) {
+    void makeLeader(Host host) {
         operator.eventually("quorum transfer-leadership " + host.name());
     }
 

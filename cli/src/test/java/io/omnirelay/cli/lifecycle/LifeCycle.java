@@ -186,6 +186,8 @@ final class LifeCycle {
             case REPLACE_MEMBER -> change(() -> replaceMember(false));
             case REPLACE_MEMBER_SLOWLY -> change(() -> replaceMember(true));
             case LOSE_DISK -> loseDisk();
+            case INTERRUPT_REPAIR -> change(this::interruptRepair);
+            case REPAIR_ON_FULL_DISK -> change(() -> repairs().onFullDisk(anyOfThree()));
             case PASS_TIME -> change(() -> age(false));
             case JUMP_CLOCKS -> change(() -> age(true));
             case RUN_AHEAD -> clocks.runAhead(WRONG_BY);
@@ -234,6 +236,22 @@ final class LifeCycle {
                 .contains(hosts.members().getLast().name())
                 .doesNotContain(removed.name() + " ");
         clients.refresh();
+    }
+
+    private void interruptRepair() throws Exception {
+        repairs().interrupt(anyOfThree(), any(List.of(Repairs.Stop.values())), any(List.of(Repairs.Sequel.values())));
+        clients.refresh();
+    }
+
+    private Repairs repairs() {
+        return new Repairs(operator, hosts, clocks, ledger);
+    }
+
+    private Host anyOfThree() throws Exception {
+        while (hosts.members().size() < 3) {
+            addMember(/* restartsClients= */ true);
+        }
+        return any(hosts.members());
     }
 
     private void loseDisk() throws Exception {

@@ -32,7 +32,7 @@ record Sequence(long seed, int members, List<Step> steps) {
                 .map(kind -> draw(Step.Kind.valueOf(kind), random))
                 .toList();
         // Three members take about three times as long as one.
-        boolean hasThree = steps.contains(Step.RECOVER_WITH_FORMER_MEMBER) || random.nextInt(12) == 0;
+        boolean hasThree = steps.stream().anyMatch(Step::needsThreeMembers) || random.nextInt(12) == 0;
         Stream<Step> regionSteps = Stream.generate(() -> draw(Step.Kind.REGION, random))
                 .limit(seed % REGION_INTERVAL == 0 ? REGION_STEPS : 0);
         return new Sequence(

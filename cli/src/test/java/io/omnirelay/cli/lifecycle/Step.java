@@ -51,6 +51,9 @@ enum Step {
     REPLACE_MEMBER_SLOWLY(Kind.CHANGE, 0),
     /** Restarts a member, without its data if there are three. */
     LOSE_DISK(Kind.CHANGE, 1),
+    /** Stops the repair of one of three members at any of its steps. */
+    INTERRUPT_REPAIR(Kind.CHANGE, 2),
+    REPAIR_ON_FULL_DISK(Kind.CHANGE, 1),
     PASS_TIME(Kind.CHANGE, 3),
     /** As {@link #PASS_TIME}, but the nodes see a jump, which the administrator confirms. */
     JUMP_CLOCKS(Kind.CHANGE, 1),
@@ -103,6 +106,10 @@ enum Step {
                 || kind == Kind.BACKUP
                 || Set.of(WRITE, RESTORE_NEWEST, RESTORE_REVISION, RENEW_WORKLOAD, REPLACE_TOKEN, REPLACE_WORKLOAD)
                         .contains(this);
+    }
+
+    boolean needsThreeMembers() {
+        return this == RECOVER_WITH_FORMER_MEMBER || this == INTERRUPT_REPAIR || this == REPAIR_ON_FULL_DISK;
     }
 
     boolean movesSystemClock() {
