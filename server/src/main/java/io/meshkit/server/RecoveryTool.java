@@ -137,6 +137,7 @@ public final class RecoveryTool {
         }
         RecoveryReport.Builder report = RecoveryReport.newBuilder()
                 .setReplication(Topology.of(view).record())
+                .addAllWarnings(replica.warnings())
                 .setLastRevision(StateMeta.revision(view))
                 .setAuditEntries(StateMeta.keptRevisions(view).count());
         AuditEntry lastEntry = Journal.get(view, report.getLastRevision());

@@ -126,7 +126,7 @@ record RecoveryNotice(
         }
         out.println("The former members must stay stopped. The new ones refuse them, but a majority of them could serve"
                 + " clients on their own.");
-        Stream.of(source.warnings(), warnings, problems(), clockWarnings(), regionWarnings())
+        Stream.of(report.getWarningsList(), source.warnings(), warnings, problems(), clockWarnings(), regionWarnings())
                 .flatMap(List::stream)
                 .forEach(warning -> out.println("Warning: " + Visible.escapeLine(warning)));
         out.flush();
