@@ -44,6 +44,7 @@
     <module>client-sdk/bom</module>
     <module>jepsen/process</module>
     <module>server/probes</module>
+    <module>server/dns</module>
     <module>server</module>
     <module>client-sdk/testkit</module>
     <module>cli/report</module>
@@ -217,6 +218,11 @@
       <dependency>
         <groupId>io.meshkit</groupId>
         <artifactId>meshkit-probes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meshkit</groupId>
+        <artifactId>meshkit-dns</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -44,6 +44,10 @@
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-dns</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meshkit</groupId>
       <artifactId>meshkit-report</artifactId>
     </dependency>
     <!-- The distribution runs everywhere. -->

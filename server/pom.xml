@@ -43,6 +43,10 @@
       <artifactId>meshkit-probes</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-dns</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
     </dependency>

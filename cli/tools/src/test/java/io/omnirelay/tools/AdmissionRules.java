@@ -18,19 +18,20 @@ final class AdmissionRules {
                         "it applies admission control to every route and service"),
                 only("RouteAdmission", ".*AdmittedHandler[.]<init>", "the transport does not charge such a route"),
                 only(
-                        "DnsServer|UdpSockets|NodeServer|HandshakeLimit",
+                        "DnsListener|UdpSockets|NodeServer|HandshakeLimit",
                         ".*(ServerBootstrap[.].*|ServerBuilder[.]for.*|Grpc[.]newServerBuilder.*|Bootstrap[.]bind|ServerSocketChannel[.].*"
                                 + "|ServerSocket[.]accept|Datagram(Socket|Channel)[.]receive|Https?Server[.]create"
                                 + "|(Https|Http3|Grpc)Listener[.]start)",
                         "a new port needs admission control and a limit on connections"),
-                only("DnsServer", ".*DnsResponder[.]respond", "it charges each query"));
+                only("DnsServer", ".*(DnsResponder[.]respond|DnsListener[.]start)", "it charges each query"));
     }
 
     /** Both {@code classNames} and {@code members} are regular expressions. */
     private static ArchRule only(String classNames, String members, String reason) {
         return noClasses()
                 .that()
-                .resideInAnyPackage("io.meshkit.server..", "io.meshkit.raft..", "io.meshkit.probes..")
+                .resideInAnyPackage(
+                        "io.meshkit.server..", "io.meshkit.raft..", "io.meshkit.probes..", "io.meshkit.dns..")
                 .and()
                 .haveNameNotMatching(".*[.](" + classNames + ")([$].*)?")
                 .should()

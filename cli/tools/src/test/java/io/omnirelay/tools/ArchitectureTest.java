@@ -107,6 +107,7 @@ class ArchitectureTest {
                                     "io.meshkit.domain..",
                                     "io.meshkit.raft..",
                                     "io.meshkit.probes",
+                                    "io.meshkit.dns",
                                     // It reads other regions as any client does.
                                     "io.meshkit.client",
                                     "io.omnirelay.transport..",
@@ -116,6 +117,7 @@ class ArchitectureTest {
             new Layer("io.meshkit.process"),
             new Layer("io.meshkit.report"),
             new Layer("io.meshkit.probes", contract()),
+            new Layer("io.meshkit.dns", resideInAPackage("io.omnirelay.transport..")),
             new Layer(
                     "io.omnirelay.cli",
                     contract()
@@ -124,6 +126,7 @@ class ArchitectureTest {
                                     // Import and export share the kinds of records with the registry.
                                     "io.meshkit.domain..",
                                     "io.meshkit.probes",
+                                    "io.meshkit.dns",
                                     "io.meshkit.report",
                                     "io.omnirelay.transport..",
                                     "io.omnirelay.internal..",

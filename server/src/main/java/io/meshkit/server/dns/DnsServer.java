@@ -1,66 +1,30 @@
 package io.meshkit.server.dns;
 
 import com.codahale.metrics.MetricRegistry;
+import io.meshkit.dns.DnsListener;
+import io.meshkit.dns.DnsResponder;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.CatalogFreshness;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.socket.DatagramPacket;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import io.netty.handler.codec.LengthFieldPrepender;
-import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.omnirelay.transport.BindFailedException;
-import io.omnirelay.transport.TransportEvents;
-import io.omnirelay.transport.http.EventLoops;
-import io.omnirelay.transport.internal.connections.ConnectionTable;
-import io.omnirelay.transport.internal.connections.TcpAcceptor;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Rcode;
 
-/**
- * The Netty server that accepts DNS queries for service discovery on UDP and TCP, and passes them to a
- * {@link DnsResponder}. It has its own event loops, so that a flood of queries does not delay API calls.
- */
-public final class DnsServer implements AutoCloseable {
+/** Serves the {@link MeshZone} of a node, and applies admission control to each query. */
+public final class DnsServer {
     private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
-    private static final int QUERY_BYTES_MAX = 2_048;
-    private static final int IDLE_SECONDS = 10;
-    private static final int UNSENT_BYTES_MAX = 16 << 10;
 
-    private final EventLoops loops = new EventLoops();
-    private final DnsResponder responder;
-    private final UdpSockets udp;
-    private final Admission admission;
-
-    private DnsServer(InetSocketAddress address, Admission admission, DnsResponder responder) {
-        this.admission = admission;
-        this.udp = new UdpSockets(loops, address, new UdpHandler());
-        this.responder = responder;
-    }
+    private DnsServer() {}
 
     /**
      * Starts the server.
      *
      * @throws IOException if the port cannot be bound
      */
-    public static DnsServer start(
+    public static DnsListener start(
             ServerConfig.Dns config,
             int connectionsMax,
             Admission admission,
@@ -68,97 +32,21 @@ public final class DnsServer implements AutoCloseable {
             CatalogFreshness freshness,
             MetricRegistry metrics)
             throws IOException {
-        InetSocketAddress address = new InetSocketAddress(config.host(), config.port());
-        DnsServer server = new DnsServer(
-                address,
-                admission,
-                new DnsResponder(
-                        new MeshZone(catalog, config.domain(), config.ttlSeconds()),
-                        config.udpBytesMax(),
-                        () -> freshness.wasConfirmedWithin(config.staleMsMax()),
-                        metrics));
-        // Bind TCP first, to detect a port that is in use. The UDP sockets allow port sharing, so they would not fail.
-        ChannelFuture bindFuture =
-                server.tcpBootstrap(connectionsMax).bind(address).awaitUninterruptibly();
-        if (bindFuture.isSuccess()) {
-            bindFuture = server.udp.bind();
-        }
-        if (!bindFuture.isSuccess()) {
-            server.close();
-            throw new BindFailedException("dns", config.host(), config.port(), bindFuture.cause());
-        }
+        DnsResponder responder = new DnsResponder(
+                new MeshZone(catalog, config.domain(), config.ttlSeconds()),
+                config.udpBytesMax(),
+                () -> freshness.wasConfirmedWithin(config.staleMsMax()),
+                code -> metrics.counter("meshkit_dns_queries_total{code=\"" + Rcode.string(code) + "\"}")
+                        .inc());
+        DnsListener listener = DnsListener.start(
+                config.host(),
+                config.port(),
+                connectionsMax,
+                Runnable::run,
+                (query, isUdp, client, server) -> admission.tryAdmitDnsQuery(client)
+                        ? responder.respond(query, isUdp, client, server)
+                        : Optional.empty());
         LOG.info("serving DNS for {} on {}:{}", config.domain(), config.host(), config.port());
-        return server;
-    }
-
-    private ServerBootstrap tcpBootstrap(int connectionsMax) {
-        return new ServerBootstrap()
-                .group(loops.acceptors(), loops.workers())
-                .channel(loops.channelType())
-                .handler(new TcpAcceptor(new ConnectionTable(0, connectionsMax, "DNS", TransportEvents.NONE)))
-                .childOption(
-                        ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(UNSENT_BYTES_MAX / 2, UNSENT_BYTES_MAX))
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        // Over TCP, each DNS message has a two-byte length prefix.
-                        channel.pipeline()
-                                .addLast(
-                                        new LengthFieldBasedFrameDecoder(QUERY_BYTES_MAX, 0, 2, 0, 2),
-                                        new ReadTimeoutHandler(IDLE_SECONDS),
-                                        new LengthFieldPrepender(2),
-                                        new TcpHandler());
-                    }
-                });
-    }
-
-    /** Returns the response, or empty if the query is to be dropped, as when the channel's write buffer is full. */
-    private Optional<ByteBuf> respond(
-            ChannelHandlerContext context, ByteBuf query, boolean isUdp, SocketAddress client, SocketAddress server) {
-        return context.channel().isWritable() && admission.tryAdmitDnsQuery(ip(client))
-                ? responder
-                        .respond(ByteBufUtil.getBytes(query), isUdp, ip(client), ip(server))
-                        .map(Unpooled::wrappedBuffer)
-                : Optional.empty();
-    }
-
-    private static InetAddress ip(SocketAddress address) {
-        return ((InetSocketAddress) address).getAddress();
-    }
-
-    @ChannelHandler.Sharable
-    private final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, DatagramPacket query) {
-            respond(context, query.content(), true, query.sender(), query.recipient())
-                    .map(response -> new DatagramPacket(response, query.sender()))
-                    .ifPresent(response -> udp.send(context.channel(), ip(query.recipient()), response));
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            LOG.debug("DNS over UDP", cause);
-        }
-    }
-
-    /** Answers queries over TCP. Closes the connection if a message is not a query, or responses pile up unread. */
-    private final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
-            Channel channel = context.channel();
-            respond(context, query, false, channel.remoteAddress(), channel.localAddress())
-                    .ifPresentOrElse(context::writeAndFlush, context::close);
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
-        }
-    }
-
-    @Override
-    public void close() {
-        loops.close();
+        return listener;
     }
 }

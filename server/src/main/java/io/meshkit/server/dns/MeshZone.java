@@ -1,5 +1,8 @@
 package io.meshkit.server.dns;
 
+import io.meshkit.dns.Answer;
+import io.meshkit.dns.Question;
+import io.meshkit.dns.Zone;
 import io.meshkit.domain.services.HostPort;
 import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
@@ -10,18 +13,14 @@ import io.meshkit.v1.PeerEndpoint;
 import java.net.InetAddress;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
-import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
-import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
@@ -32,58 +31,28 @@ import org.xbill.DNS.Type;
  * those with the highest priority, {@code ID.peer} to one peer, and {@code HEX.addr} to the IP address that it encodes,
  * for use as an SRV target. Thread-safe.
  */
-final class MeshZone {
+final class MeshZone extends Zone {
     /** The maximum number of records in an answer. If a service has more peers, each client gets a sample. */
     private static final int RECORDS_MAX = 100;
 
     private static final String TCP = "_tcp";
     private static final String UDP = "_udp";
-    private static final Pattern HEX_ADDRESS = Pattern.compile("[0-9a-f]{8}|[0-9a-f]{32}");
-    private static final Optional<Answer> NO_DATA = Optional.of(Answer.EMPTY);
 
     private final Catalog catalog;
-    private final Name domain;
-    private final Name nameServer;
-    private final long ttl;
 
     MeshZone(Catalog catalog, String domain, long ttlSeconds) {
+        super(domain, ttlSeconds);
         this.catalog = catalog;
-        this.domain = absolute(domain);
-        this.nameServer = absolute("ns." + domain);
-        this.ttl = ttlSeconds;
     }
 
-    boolean contains(Name name) {
-        return name.subdomain(domain);
+    @Override
+    protected long serial() {
+        return catalog.revision();
     }
 
-    /** Returns the SOA record. Its numbers are the serial, refresh, retry, expiry and the TTL of negative answers. */
-    Record soaRecord() {
-        return new SOARecord(
-                domain,
-                DClass.IN,
-                ttl,
-                nameServer,
-                absolute("hostmaster." + domain),
-                catalog.revision() & 0xFFFF_FFFFL,
-                3_600,
-                600,
-                86_400,
-                ttl);
-    }
-
-    /**
-     * Returns the records, or empty for NXDOMAIN. A parent of an existing name gets an answer without records (NODATA),
-     * as resolvers require.
-     */
-    Optional<Answer> find(Question question) {
-        Name name = question.name();
-        List<String> labels = IntStream.range(0, name.labels() - domain.labels())
-                .mapToObj(i -> name.getLabelString(i).toLowerCase(Locale.ROOT))
-                .toList();
-        if (labels.isEmpty()) {
-            return Optional.of(apex(question));
-        }
+    /** A parent of an existing name gets an answer without records (NODATA), as resolvers require. */
+    @Override
+    protected Optional<Answer> resolve(Question question, List<String> labels) {
         List<String> leadingLabels = labels.subList(0, labels.size() - 1);
         return switch (labels.getLast()) {
             case "service" -> resolveService(question, leadingLabels, false);
@@ -91,25 +60,8 @@ final class MeshZone {
             case "peer" -> leadingLabels.isEmpty() ? NO_DATA : resolvePeer(question, leadingLabels);
             case "addr" ->
                 leadingLabels.isEmpty() ? NO_DATA : resolveHexAddress(question, String.join(".", leadingLabels));
-            case "ns" -> leadingLabels.isEmpty() ? Optional.of(nameServer(question)) : Optional.empty();
             default -> Optional.empty();
         };
-    }
-
-    private Answer apex(Question question) {
-        return switch (question.type()) {
-            case Type.SOA -> Answer.of(List.of(soaRecord()));
-            case Type.NS -> Answer.of(List.of(new NSRecord(question.name(), DClass.IN, ttl, nameServer)));
-            default -> Answer.EMPTY;
-        };
-    }
-
-    /** Returns the address at which this node was queried, because it does not know which others serve DNS. */
-    private Answer nameServer(Question question) {
-        return question.server().isAnyLocalAddress()
-                ? Answer.EMPTY
-                : Answer.of(
-                        addressRecord(question, question.server().getAddress()).toList());
     }
 
     /**
@@ -228,29 +180,11 @@ final class MeshZone {
                         : address.host());
     }
 
-    private Optional<Answer> resolveHexAddress(Question question, String hex) {
-        return HEX_ADDRESS.matcher(hex).matches()
-                ? Optional.of(Answer.of(
-                        addressRecord(question, HexFormat.of().parseHex(hex)).toList()))
-                : Optional.empty();
-    }
-
     private Answer addresses(Question question, Stream<HostPort> ips) {
         return Answer.of(ips.map(HostPort::host)
                 .distinct()
                 .flatMap(ip -> addressRecord(question, InetAddress.ofLiteral(ip).getAddress()))
                 .limit(RECORDS_MAX)
                 .toList());
-    }
-
-    /** Returns the address record if the query's type matches the address family. */
-    private Stream<Record> addressRecord(Question question, byte[] ip) {
-        return question.type() == (ip.length == 4 ? Type.A : Type.AAAA)
-                ? Stream.of(Record.newRecord(question.name(), question.type(), DClass.IN, ttl, ip))
-                : Stream.of();
-    }
-
-    private static Name absolute(String validName) {
-        return Name.fromConstantString(validName.endsWith(".") ? validName : validName + ".");
     }
 }

@@ -2,7 +2,7 @@ package io.meshkit.server.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.codahale.metrics.MetricRegistry;
+import io.meshkit.dns.DnsResponder;
 import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.TestCatalog;
 import io.meshkit.testing.FuzzTarget;
@@ -58,8 +58,7 @@ public final class DnsFuzzTest extends FuzzTargets {
         Catalog catalog = TestCatalog.of(
                 peer("web-1", "10.0.0.1:80"), peer("web-2", "[fd00::2]:80"), peer("web.3", "web.example:80"));
         assertThat(catalog.service("web").instances()).hasSize(3);
-        DnsResponder responder =
-                new DnsResponder(new MeshZone(catalog, "mesh", 5), UDP_BYTES_MAX, () -> true, new MetricRegistry());
+        DnsResponder responder = new DnsResponder(new MeshZone(catalog, "mesh", 5), UDP_BYTES_MAX, () -> true, _ -> {});
         return List.of(FuzzTarget.ofBytes("dns", wire -> ask(responder, wire))
                 .seeds(
                         query("web.service.mesh.", Type.A),

@@ -1,6 +1,5 @@
-package io.meshkit.server.dns;
+package io.meshkit.dns;
 
-import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +29,10 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Turns a DNS query in wire format into its response, using the records of a {@link MeshZone}. It handles EDNS, error
+ * Turns a DNS query in wire format into its response, using the records of a {@link Zone}. It handles EDNS, error
  * codes and truncation. It is authoritative for that one zone, and never forwards a query. Thread-safe.
  */
-final class DnsResponder {
+public final class DnsResponder {
     private static final Logger LOG = LoggerFactory.getLogger(DnsResponder.class);
     private static final int UDP_BYTES_WITHOUT_EDNS = 512;
 
@@ -41,25 +41,26 @@ final class DnsResponder {
     /** The UDP payload size that the server advertises with EDNS. Nearly every network carries it unfragmented. */
     private static final int QUERY_BYTES_MAX = 1_232;
 
-    private final MeshZone zone;
+    private final Zone zone;
     private final int udpBytesMax;
     private final BooleanSupplier isFresh;
-    private final MetricRegistry metrics;
+    private final IntConsumer onResponse;
 
     /**
      * Creates the responder.
      *
      * @param isFresh returns true while the zone's data is recent enough to serve; otherwise queries get SERVFAIL
+     * @param onResponse receives the code of each response
      */
-    DnsResponder(MeshZone zone, int udpBytesMax, BooleanSupplier isFresh, MetricRegistry metrics) {
+    public DnsResponder(Zone zone, int udpBytesMax, BooleanSupplier isFresh, IntConsumer onResponse) {
         this.udpBytesMax = udpBytesMax;
         this.zone = zone;
         this.isFresh = isFresh;
-        this.metrics = metrics;
+        this.onResponse = onResponse;
     }
 
     /** Returns the response, or empty if the message is not a query. Replying to a response could cause a loop. */
-    Optional<byte[]> respond(byte[] wire, boolean udp, InetAddress client, InetAddress server) {
+    public Optional<byte[]> respond(byte[] wire, boolean udp, InetAddress client, InetAddress server) {
         Header queryHeader;
         try {
             queryHeader = new Header(wire);
@@ -90,12 +91,12 @@ final class DnsResponder {
         if (edns != null) {
             response.addRecord(new OPTRecord(QUERY_BYTES_MAX, code >> 4, 0), Section.ADDITIONAL);
         }
-        metrics.counter("meshkit_dns_queries_total{code=\"" + Rcode.string(code) + "\"}")
-                .inc();
+        onResponse.accept(code);
         return Optional.of(response.toWire());
     }
 
-    private static @Nullable Message parse(byte[] wire) {
+    /** Returns null if the message is malformed. */
+    public static @Nullable Message parse(byte[] wire) {
         try {
             return new Message(wire);
         } catch (IOException | RuntimeException e) {
@@ -116,13 +117,17 @@ final class DnsResponder {
         if (query.getOPT() != null && query.getOPT().getVersion() > 0) {
             return Rcode.BADVERS;
         }
-        if (question.getDClass() != DClass.IN || !zone.contains(question.getName()) || !Type.isRR(question.getType())) {
+        if (question.getDClass() != DClass.IN
+                || !zone.contains(question.getName())
+                || !zone.accepts(question.getType())) {
             return Rcode.REFUSED;
         }
         try {
             return isFresh.getAsBoolean()
                     ? lookUp(new Question(question.getName(), question.getType(), client, server), response, bytesMax)
                     : Rcode.SERVFAIL;
+        } catch (Zone.UnavailableException e) {
+            return Rcode.SERVFAIL;
         } catch (RuntimeException e) {
             LOG.error("failed to answer DNS query {}", question, e);
             return Rcode.SERVFAIL;
@@ -157,7 +162,10 @@ final class DnsResponder {
             }
         }
         // Shuffle within each priority to spread the load, because many clients use only the first record.
-        Collections.shuffle(records, ThreadLocalRandom.current());
+        // A CNAME must stay before the records of its target.
+        if (records.stream().noneMatch(record -> record.getType() == Type.CNAME)) {
+            Collections.shuffle(records, ThreadLocalRandom.current());
+        }
         records.sort(Comparator.comparingInt(record -> record instanceof SRVRecord srv ? srv.getPriority() : 0));
         replaceSection(response, Section.ANSWER, records);
         fill(response, Section.ADDITIONAL, Answer.of(List.copyOf(addresses)), bytesMax);

@@ -1,4 +1,4 @@
-package io.meshkit.server.dns;
+package io.meshkit.dns;
 
 import java.net.InetAddress;
 import org.xbill.DNS.Name;
@@ -8,8 +8,8 @@ import org.xbill.DNS.Name;
  *
  * @param server the address to which the query was sent, or the wildcard address if that is unknown
  */
-record Question(Name name, int type, InetAddress client, InetAddress server) {
-    Question withNameAndType(Name otherName, int otherType) {
+public record Question(Name name, int type, InetAddress client, InetAddress server) {
+    public Question withNameAndType(Name otherName, int otherType) {
         return new Question(otherName, otherType, client, server);
     }
 }

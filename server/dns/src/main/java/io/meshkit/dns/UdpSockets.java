@@ -1,4 +1,4 @@
-package io.meshkit.server.dns;
+package io.meshkit.dns;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;

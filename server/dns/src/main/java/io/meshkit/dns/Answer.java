@@ -1,4 +1,4 @@
-package io.meshkit.server.dns;
+package io.meshkit.dns;
 
 import java.util.List;
 import java.util.function.IntFunction;
@@ -11,14 +11,14 @@ import org.xbill.DNS.Record;
  * @param size the total number of records
  * @param firstRecords returns the given number of records, at most {@code size}; always the same ones for the same number
  */
-record Answer(int size, IntFunction<List<Record>> firstRecords) {
-    static final Answer EMPTY = of(List.of());
+public record Answer(int size, IntFunction<List<Record>> firstRecords) {
+    public static final Answer EMPTY = of(List.of());
 
-    static Answer of(List<Record> records) {
+    public static Answer of(List<Record> records) {
         return new Answer(records.size(), count -> records.subList(0, count));
     }
 
-    List<Record> all() {
+    public List<Record> all() {
         return firstRecords.apply(size);
     }
 }
