@@ -8,6 +8,7 @@ import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import io.meshkit.api.DownReasons;
 import io.meshkit.domain.kernel.FeatureGatedFields;
+import io.meshkit.domain.services.ServiceSelector;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.DownReason;
@@ -224,6 +225,21 @@ class ServicesTest {
         given(Make.leave("a", 0), orders().setPort(81));
         assertThat(order("", "")).startsWith("b=0 d=0 e=0 a=left");
         assertThat(resolve("", "").getEndpoints(1).getAddress()).isEqualTo("10.0.0.1:81");
+    }
+
+    @Test
+    void guessedTransport_excludesNoPeer() {
+        var first = peer("a", "tcp", "10.0.0.1:80");
+        var second = peer("b", "tcp", "10.0.0.2:80");
+        for (var guessed : List.of(first, second)) {
+            guessed.getMetaBuilder().putAnnotations(ServiceSelector.CONSUL_ANNOTATION, "1");
+        }
+        given(first, second, peer("c", "https", "10.0.0.3:80"));
+        assertThat(order("", "")).isEqualTo("a=0 b=0 c=0");
+        assertThat(resolve("", "").getEndpoints(0).getTransport()).isEqualTo("https");
+
+        given(orders().setTransport("grpc"));
+        assertThat(order("", "")).isEqualTo("a=0 b=0 c=no grpc endpoint");
     }
 
     @Test

@@ -105,25 +105,30 @@ public final class ResolvedService {
 
     /**
      * Picks the protocol that most available peers use. Ties are broken by counting the unavailable peers too, so that
-     * the choice stays stable during an outage.
+     * the choice stays stable during an outage. Peers that have declared their transport decide before all others.
      */
     private ServiceProtocol commonProtocol() {
         if (!service.getTransport().isEmpty()) {
             return ServiceProtocol.forTransport(service.getTransport());
         }
         int[] availableCounts = new int[ServiceProtocol.values().length];
+        int[] declaredCounts = new int[availableCounts.length];
         int[] totalCounts = new int[availableCounts.length];
         for (ServiceInstance instance : instances) {
             if (instance.address() != null) {
                 int protocolIndex =
                         ServiceProtocol.forTransport(instance.transport()).ordinal();
                 totalCounts[protocolIndex]++;
-                availableCounts[protocolIndex] += checkAvailable(instance) == null ? 1 : 0;
+                if (checkAvailable(instance) == null) {
+                    availableCounts[protocolIndex]++;
+                    declaredCounts[protocolIndex] += instance.transportGuessed() ? 0 : 1;
+                }
             }
         }
         return Collections.max(
                 List.of(ServiceProtocol.values()),
-                Comparator.<ServiceProtocol>comparingInt(candidate -> availableCounts[candidate.ordinal()])
+                Comparator.<ServiceProtocol>comparingInt(candidate -> declaredCounts[candidate.ordinal()])
+                        .thenComparingInt(candidate -> availableCounts[candidate.ordinal()])
                         .thenComparingInt(candidate -> totalCounts[candidate.ordinal()])
                         .thenComparing(Comparator.reverseOrder()));
     }
@@ -133,7 +138,7 @@ public final class ResolvedService {
         if (unavailability != null) {
             return unavailability;
         }
-        if (ServiceProtocol.forTransport(instance.transport()) != protocol) {
+        if (!instance.transportGuessed() && ServiceProtocol.forTransport(instance.transport()) != protocol) {
             return badAddress(instance.transport() + " endpoint in a service of " + protocol.transports() + " peers");
         }
         return seenAddresses.add(instance.target().toString()) ? null : badAddress("address of another peer");
@@ -271,6 +276,7 @@ public final class ResolvedService {
             for (int priority = 0; priority < priorities.size(); priority++) {
                 for (ServiceInstance instance : priorities.get(priority)) {
                     endpoints.add(endpointWithoutMessage(instance)
+                            .setTransport(transportOf(instance))
                             .setPriority(priority)
                             .build());
                 }
@@ -285,6 +291,14 @@ public final class ResolvedService {
             }
         }
         return endpoints;
+    }
+
+    /** A guess yields to the service's protocol, unless that is TCP, which says nothing about how to call the peer. */
+    private String transportOf(ServiceInstance instance) {
+        if (protocol == ServiceProtocol.TCP || protocol == ServiceProtocol.forTransport(instance.transport())) {
+            return instance.transport();
+        }
+        return protocol == ServiceProtocol.HTTP2 ? "grpc" : protocol.transports();
     }
 
     /** Returns the peers that are down for a known reason: failures before clean stops, the most recent first. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address null if the peer has no suitable endpoint
  * @param transport the transport of that endpoint; empty if there is none
+ * @param transportGuessed true if the peer has not declared its transport, which then never excludes it
  * @param subsets the service's subsets (such as versions) that the peer matches; it belongs to the first
  * @param exclusionReason why the peer receives no calls, such as "cordoned"; empty if it does
  * @param healthy false if its health report marks it as degraded, which lowers its priority
@@ -27,6 +28,7 @@ public record ServiceInstance(
         String peerId,
         @Nullable HostPort address,
         String transport,
+        boolean transportGuessed,
         Location location,
         String clusterId,
         List<String> subsets,
@@ -61,6 +63,7 @@ public record ServiceInstance(
                         peerId,
                         address,
                         transport,
+                        transportGuessed,
                         location,
                         clusterId,
                         subsets,

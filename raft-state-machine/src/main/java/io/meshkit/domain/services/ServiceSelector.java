@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  */
 public final class ServiceSelector {
+    /** Marks a peer from the agent's Consul API. Consul has no transports, so the agent guesses one from the checks. */
+    public static final String CONSUL_ANNOTATION = "meshkit.io/consul";
+
     /** The transports that a service can have, in order of preference. */
     static final List<String> TRANSPORTS = List.of("grpc", "http2", "http", "https", "tcp");
 
@@ -78,6 +81,7 @@ public final class ServiceSelector {
                 peer.getId(),
                 endpoint == null ? null : address(endpoint),
                 endpoint == null ? "" : endpoint.getTransport(),
+                isTransportGuessed(peer),
                 new Location(peer.getRegion(), peer.getZone()),
                 peer.getClusterId(),
                 List.copyOf(matchingSubsets),
@@ -114,7 +118,8 @@ public final class ServiceSelector {
             }
         }
         // If the service sets the port, any endpoint will do, because only its host is used.
-        return acceptsAnyTransport && service.getPort() > 0 && peer.getEndpointsCount() > 0
+        boolean needsOnlyHost = acceptsAnyTransport && service.getPort() > 0;
+        return (needsOnlyHost || isTransportGuessed(peer)) && peer.getEndpointsCount() > 0
                 ? peer.getEndpoints(0)
                 : null;
     }
@@ -124,5 +129,9 @@ public final class ServiceSelector {
         return service.getPort() == 0
                 ? peerAddress
                 : new HostPort(peerAddress.host(), service.getPort(), peerAddress.kind());
+    }
+
+    private static boolean isTransportGuessed(Peer peer) {
+        return peer.getMeta().containsAnnotations(CONSUL_ANNOTATION);
     }
 }
