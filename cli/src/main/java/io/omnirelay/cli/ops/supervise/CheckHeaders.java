@@ -64,6 +64,11 @@ final class CheckHeaders {
         return headers.stream().filter(header -> !header.getValue().isEmpty()).toList();
     }
 
+    /** Like {@link #all}, but includes the headers without a value. */
+    List<Map.Entry<String, String>> configured() {
+        return List.copyOf(headers);
+    }
+
     Optional<String> value(String name) {
         return headers.stream()
                 .filter(header -> header.getKey().equalsIgnoreCase(name))

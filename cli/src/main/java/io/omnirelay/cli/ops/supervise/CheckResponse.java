@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
  * short time. Not thread-safe.
  */
 final class CheckResponse {
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
     private static final int BODY_BYTES_MAX = 64 << 10;
     private static final int HEADER_BYTES_MAX = 300 << 10;
     private static final long BODY_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -30,6 +32,7 @@ final class CheckResponse {
 
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private int status;
+    private String location = "";
     private boolean complete;
 
     private CheckResponse() {}
@@ -65,6 +68,14 @@ final class CheckResponse {
 
     int status() {
         return status;
+    }
+
+    /** Returns the target of a redirect, or an empty string if the response is not one. */
+    String redirect() {
+        // Netty reads the bytes of a header as Latin-1.
+        return REDIRECTS.contains(status)
+                ? new String(location.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
+                : "";
     }
 
     String body() {
@@ -104,6 +115,7 @@ final class CheckResponse {
                     && part instanceof HttpResponse head
                     && head.status().code() >= 200) {
                 status = head.status().code();
+                location = head.headers().get("Location", "");
             }
             if (status != 0 && part instanceof HttpContent content) {
                 body.writeBytes(ByteBufUtil.getBytes(content.content()));

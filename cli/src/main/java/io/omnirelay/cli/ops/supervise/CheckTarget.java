@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.supervise;
 
+import io.meshkit.probes.ProbeParams;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Inet6Address;
@@ -28,6 +29,15 @@ record CheckTarget(String host, int port, Duration timeout) {
     private static final long ATTEMPT_DELAY_MS = 200;
     private static final InetAddress LOOPBACK_4 = InetAddress.ofLiteral("127.0.0.1");
     private static final InetAddress LOOPBACK_6 = InetAddress.ofLiteral("::1");
+
+    /** Takes the target from the check's {@code address} parameter. */
+    static CheckTarget ofAddress(ProbeParams params) {
+        CheckUrl url = CheckUrl.parse("tcp://" + params.required("address"));
+        if (url.port() < 0) {
+            throw new IllegalArgumentException("params.address must be host:port");
+        }
+        return new CheckTarget(url.host(), url.port(), params.timeout());
+    }
 
     /**
      * Resolves the host. As in curl, localhost and its subdomains have both loopback addresses, whatever the hosts file

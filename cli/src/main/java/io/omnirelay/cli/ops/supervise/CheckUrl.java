@@ -63,6 +63,25 @@ record CheckUrl(String scheme, String userInfo, String host, int port, String pa
                 + (text.contains("@") ? ". In a password, write / as %2F, ? as %3F and # as %23" : ""));
     }
 
+    /** Returns true if the reference, such as the target of a redirect, has a host of its own. */
+    static boolean hasHost(String reference) {
+        return reference.matches("([A-Za-z]+:)?//.*");
+    }
+
+    /** Resolves a reference against this URL (RFC 3986). */
+    CheckUrl resolve(String reference) {
+        if (hasHost(reference)) {
+            return parse(reference.startsWith("//") ? scheme + ":" + reference : reference);
+        }
+        String base = switch (reference.charAt(0)) {
+            case '/' -> "";
+            case '?' -> path;
+            case '#' -> path + query;
+            default -> path.substring(0, path.lastIndexOf('/') + 1);
+        };
+        return parse(scheme + "://" + authority() + base + reference);
+    }
+
     /** The host and port, as in a Host header. */
     String authority() {
         return (host.contains(":") ? "[" + host + "]" : host) + (port < 0 ? "" : ":" + port);

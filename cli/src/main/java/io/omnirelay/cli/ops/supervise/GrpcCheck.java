@@ -20,6 +20,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class GrpcCheck implements Probe {
     private final boolean secure;
     private final CheckTarget target;
-    /** Supplies the HTTP/2 authority and the TLS host name: the Host header if configured, otherwise the URL. */
+    /** Supplies the HTTP/2 authority and the TLS host name: the Host header, the server name, or else the URL. */
     private final CheckUrl authority;
 
     private final String service;
@@ -52,14 +53,15 @@ final class GrpcCheck implements Probe {
         target = new CheckTarget(url.host(), url.port(), params.timeout());
         service = new String(CheckUrl.decode(url.path().substring(1)), StandardCharsets.UTF_8);
         headers = new CheckHeaders(params, url);
+        trust = CheckTrust.of(params);
         authority = headers.value("Host")
+                .or(() -> Optional.of(trust.serverName()).filter(name -> !name.isEmpty()))
                 .map(host -> CheckUrl.parse("grpc://" + host))
                 .orElse(url);
         headers.all().stream()
                 .filter(header -> !header.getKey().equalsIgnoreCase("Host"))
                 .forEach(header -> metadata.put(
                         Metadata.Key.of(header.getKey(), Metadata.ASCII_STRING_MARSHALLER), header.getValue()));
-        trust = CheckTrust.of(params);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * Parses, validates and completes with defaults the health checks of {@code mesh run} and {@code mesh agent}. A check
- * is of kind http, tcp, grpc or command.
+ * is of kind http, tcp, udp, grpc, h2ping or command.
  */
 public final class HealthChecks {
     public static final String FORMS =
@@ -108,6 +108,8 @@ public final class HealthChecks {
                 .withKind("http", HttpCheck::new)
                 .withKind("tcp", TcpCheck::new)
                 .withKind("grpc", GrpcCheck::new)
+                .withKind("udp", UdpCheck::new)
+                .withKind("h2ping", Http2PingCheck::new)
                 .withKind("command", CommandCheck::new)
                 .create(checks);
     }

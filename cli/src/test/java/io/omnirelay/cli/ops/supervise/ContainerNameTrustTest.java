@@ -35,7 +35,7 @@ class ContainerNameTrustTest {
             (X509Certificate) CertificateFactory.getInstance("X.509")
                     .generateCertificate(new ByteArrayInputStream(PEM.getBytes(StandardCharsets.US_ASCII)))
         };
-        ((X509TrustManager) new CheckTrust(caFile, false).trustManager(host)).checkServerTrusted(chain, "UNKNOWN");
+        ((X509TrustManager) new CheckTrust(caFile, false, "").trustManager(host)).checkServerTrusted(chain, "UNKNOWN");
     }
 
     @Test
