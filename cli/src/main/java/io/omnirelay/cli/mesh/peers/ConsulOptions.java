@@ -73,8 +73,8 @@ final class ConsulOptions {
     @Option(
             names = "--consul-old-agent",
             paramLabel = "URL",
-            description = "During a migration, this host's Consul agent. It gets every registration too, and its"
-                    + " catalog is included in the answers.")
+            description = "During a migration, this host's Consul agent. It gets every registration too, its catalog"
+                    + " is included in the answers, and it answers the requests that this agent does not serve.")
     @Nullable
     String oldAgent;
 
@@ -82,12 +82,30 @@ final class ConsulOptions {
     @Nullable
     Path oldTokenFile;
 
+    @Option(
+            names = "--consul-dns",
+            paramLabel = "HOST:PORT",
+            description = "Serve Consul's DNS names here, usually 127.0.0.1:8600. Queries need no token.")
+    @Nullable
+    String dnsListen;
+
+    @Option(
+            names = "--consul-dns-domain",
+            paramLabel = "NAME",
+            description = "The domain of those names. Default: consul.")
+    @Nullable
+    String dnsDomain;
+
+    @Option(names = "--consul-dns-only-passing", description = "Leave instances with a warning out of DNS answers.")
+    boolean dnsOnlyPassing;
+
     /** Validates the options, and returns null if the API is not wanted. */
     @Nullable
     ConsulSettings settings(Map<String, String> environment) {
+        ConsulSettings.Dns dns = dns();
         if (listen == null) {
             if (!nodeMeta.isEmpty()
-                    || Stream.of(tokenFile, node, advertise, datacenter, directory, oldAgent, oldTokenFile)
+                    || Stream.of(tokenFile, node, advertise, datacenter, directory, oldAgent, oldTokenFile, dns)
                             .anyMatch(Objects::nonNull)) {
                 throw invalid("the --consul options need --consul-api", "Add --consul-api 127.0.0.1:8500.");
             }
@@ -125,7 +143,27 @@ final class ConsulOptions {
                 new TreeMap<>(nodeMeta),
                 directory == null ? StateDirectory.of(environment).path().resolve("consul", name) : directory,
                 oldUrl,
-                token(oldTokenFile));
+                token(oldTokenFile),
+                dns);
+    }
+
+    private ConsulSettings.@Nullable Dns dns() {
+        if (dnsListen == null) {
+            if (dnsDomain != null || dnsOnlyPassing) {
+                throw invalid("the DNS options need --consul-dns", "Add --consul-dns 127.0.0.1:8600.");
+            }
+            return null;
+        }
+        String domain = Objects.requireNonNullElse(dnsDomain, "consul").replaceFirst("\\.$", "");
+        if (!domain.matches("(?=.{1,128}$)[\\w-]{1,63}(\\.[\\w-]{1,63})*")) {
+            throw invalid("'" + domain + "' cannot be the DNS domain", "Pass a name such as consul or consul.example.");
+        }
+        if (datacenter != null && !datacenter.matches("[\\w-]{1,63}")) {
+            throw invalid(
+                    "the datacenter '" + datacenter + "' cannot be part of a DNS name",
+                    "Use letters, digits, - and _.");
+        }
+        return new ConsulSettings.Dns(address(url("--consul-dns", dnsListen)), domain, dnsOnlyPassing);
     }
 
     private static URI url(String option, String text) {

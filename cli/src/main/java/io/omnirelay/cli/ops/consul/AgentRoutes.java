@@ -1,22 +1,26 @@
 package io.omnirelay.cli.ops.consul;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.Peer;
 import io.omnirelay.cli.ops.consul.Instance.Check;
-import io.omnirelay.cli.ops.consul.Instance.Node;
+import io.omnirelay.cli.ops.consul.http.ApiException;
+import io.omnirelay.cli.ops.consul.http.Reply;
+import io.omnirelay.cli.ops.consul.http.Request;
+import io.omnirelay.cli.ops.consul.http.Route;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints under {@code /v1/agent}, with which applications register their instances and report on them. During a
+ * The writes under {@code /v1/agent}, with which applications register their instances and report on them. During a
  * migration, each write also goes to the old Consul agent, which alone has the instances that were registered earlier.
  */
 final class AgentRoutes {
@@ -30,18 +34,24 @@ final class AgentRoutes {
     private final Registrations registrations;
     private final RegistryCache registry;
     private final @Nullable OldConsul oldConsul;
+    private final @Nullable ConsulMirror mirror;
+    private final Consumer<String> log;
 
     AgentRoutes(
             MeshKitClient client,
             ConsulSettings settings,
             Registrations registrations,
             RegistryCache registry,
-            @Nullable OldConsul oldConsul) {
+            @Nullable OldConsul oldConsul,
+            @Nullable ConsulMirror mirror,
+            Consumer<String> log) {
         this.client = client;
         this.settings = settings;
         this.registrations = registrations;
         this.registry = registry;
         this.oldConsul = oldConsul;
+        this.mirror = mirror;
+        this.log = log;
     }
 
     List<Route> routes() {
@@ -50,15 +60,14 @@ final class AgentRoutes {
                 write("service/deregister/", this::deregister),
                 write("service/maintenance/", this::maintenance, "enable", "reason"),
                 write("check/register", this::registerCheck),
-                write("check/deregister/", (request, id) -> finish(request, registrations.removeCheck(id), Reply.OK)),
+                write(
+                        "check/deregister/",
+                        (request, id) -> finish(request, () -> registrations.removeCheck(id), Reply.OK)),
                 reportRoute("check/pass/", Instance.PASSING),
                 reportRoute("check/warn/", Instance.WARNING),
                 reportRoute("check/fail/", Instance.CRITICAL),
                 write("check/update/", this::update),
-                read("self", (request, _) -> Reply.json(request, self())),
-                read("services", (request, _) -> Reply.json(request, services())),
-                read("service/", this::service),
-                read("checks", (request, _) -> Reply.object(request, checks())));
+                write("maintenance", (request, _) -> maintenance(request, Registration.HOST_ID), "enable", "reason"));
     }
 
     private static Route write(String path, Route.Handler handler, String... parameters) {
@@ -66,90 +75,96 @@ final class AgentRoutes {
     }
 
     private Route reportRoute(String path, String status) {
-        return write(path, (request, id) -> report(request, id, status, request.value("note")), "note");
-    }
-
-    /** Clients send their consistency mode with every read. It makes no difference to the agent's own state. */
-    private static Route read(String path, Route.Handler handler) {
-        return new Route("GET", "/v1/agent/" + path, List.of("stale", "consistent", "wait"), handler);
-    }
-
-    private JsonObject self() {
-        Node node = settings.node();
-        return ConsulJson.object(
-                "Config",
-                        ConsulJson.object(
-                                "Datacenter", settings.datacenter(),
-                                "NodeName", node.name(),
-                                "NodeID", ConsulJson.nodeId(node),
-                                "Server", false,
-                                "Version", ConsulApi.VERSION),
-                "Member", ConsulJson.object("Name", node.name(), "Addr", node.address(), "Status", 1),
-                "Meta", node.meta());
-    }
-
-    private JsonObject services() throws InterruptedException {
-        JsonObject services = oldConsul == null ? new JsonObject() : oldConsul.object("/v1/agent/services");
-        for (Instance instance : registrations.instances()) {
-            services.add(instance.service().id(), ConsulJson.service(instance.service()));
-        }
-        return services;
-    }
-
-    private Reply service(Request request, String id) throws InterruptedException {
-        JsonElement service = services().get(id);
-        return service == null ? unknown("service", id) : Reply.json(request, service);
-    }
-
-    private JsonObject checks() throws InterruptedException {
-        JsonObject checks = oldConsul == null ? new JsonObject() : oldConsul.object("/v1/agent/checks");
-        for (Instance instance : registrations.instances()) {
-            instance.checks()
-                    .forEach(check -> checks.add(check.id(), ConsulJson.indexed(ConsulJson.check(instance, check), 0)));
-        }
-        return checks;
+        return write(path, (request, id) -> report(request, id, status, request.value("note")));
     }
 
     private Reply register(Request request, String unusedName) throws InterruptedException {
-        ServiceDefinition definition = ServiceDefinition.parse(Fields.parse(request.body()));
-        return register(request, definition, request.flag("replace-existing-checks"));
+        Fields fields = new Fields(Fields.parse(request.body()));
+        String id = fields.text("ID", fields.text("Name"));
+        boolean replacesChecks = request.flag("replace-existing-checks");
+        ServiceDefinition definition;
+        try {
+            if (id.equals(Registration.HOST_ID)) {
+                throw ApiException.invalid("The id " + id + " is reserved.");
+            }
+            definition = ServiceDefinition.parse(Fields.parse(request.body()));
+            verify(definition, replacesChecks);
+        } catch (ApiException e) {
+            Reply reply = refuse(request, "the instance " + id + " of the service " + fields.text("Name"), e);
+            if (reply.status() == 200) {
+                // Only Consul has the new definition, and our old one must not outlast it.
+                var unused = registrations.deregister(id);
+            }
+            return reply;
+        }
+        return register(request, definition, replacesChecks);
     }
 
-    private Reply register(Request request, ServiceDefinition definition, boolean replacesChecks)
-            throws InterruptedException {
+    private void verify(ServiceDefinition definition, boolean replacesChecks) throws InterruptedException {
         ServiceDefinition combined = registrations.combine(definition, replacesChecks);
-        if (registry.awaitLoaded() && registry.isReachable()) {
+        boolean isConnected = registry.awaitLoaded() && registry.isReachable();
+        registry.requireAccepted();
+        if (isConnected && !combined.service().id().equals(Registration.HOST_ID)) {
             List<Check> checks =
                     combined.checks().stream().map(CheckDefinition::initial).toList();
             Instance instance = new Instance(settings.node(), combined.service(), checks);
             PeerPublisher.verify(client, PeerRecords.toPeer(instance, combined.transport()));
         }
+    }
+
+    /** During a migration, Consul may still take the registration, so that the application keeps getting calls. */
+    private Reply refuse(Request request, String subject, ApiException cause) throws InterruptedException {
+        String reason = "Cannot register " + subject + ". " + cause.getMessage();
+        if (oldConsul == null) {
+            return Reply.text(cause.reply().status(), reason);
+        }
+        log.accept("passing a registration on to Consul alone: " + reason);
+        return oldConsul.passOn(request, reason);
+    }
+
+    private Reply register(Request request, ServiceDefinition definition, boolean replacesChecks)
+            throws InterruptedException {
         // Consul goes first, so that hosts that have not moved can see every instance that this agent accepts.
         Reply reply = forward(request, Reply.OK);
-        if (reply.status() == 200) {
-            awaitVisible(registrations.register(definition, replacesChecks));
+        if (reply.status() != 200) {
+            return Reply.text(
+                    reply.status(), "Cannot register " + definition.service().id() + " in Consul. " + reply.body());
         }
+        awaitVisible(registrations.register(
+                definition, replacesChecks, mirror == null ? Optional.empty() : mirror.snapshot()));
         return reply;
     }
 
     private Reply registerCheck(Request request, String unusedName) throws InterruptedException {
         JsonElement json = Fields.parse(request.body());
         Fields fields = new Fields(json);
-        String serviceId = fields.text("ServiceID");
+        String serviceId = fields.text("ServiceID", Registration.HOST_ID);
         String name = fields.text("Name");
-        if (serviceId.isEmpty() || name.isEmpty()) {
-            throw ApiException.invalid("A check needs a Name and a ServiceID. Checks of a node are not supported.");
+        if (name.isEmpty()) {
+            throw ApiException.invalid("A check needs a Name.");
         }
-        json.getAsJsonObject().keySet().removeIf(key -> key.matches("(?i)service_?id"));
-        CheckDefinition check = CheckDefinition.parse(json, name, name);
-        Optional<ServiceDefinition> owner = registrations.definition(serviceId);
-        return owner.isEmpty()
-                ? forward(request, unknown("service", serviceId))
-                : register(request, new ServiceDefinition(owner.get().service(), List.of(check)), false);
+        boolean replacesChecks = false;
+        ServiceDefinition definition;
+        try {
+            CheckDefinition check = CheckDefinition.parse(json, name, name);
+            Optional<ServiceDefinition> owner = registrations.definition(serviceId);
+            if (owner.isEmpty()) {
+                return forward(request, unknown("service", serviceId));
+            }
+            definition = new ServiceDefinition(owner.get().service(), List.of(check));
+            verify(definition, replacesChecks);
+        } catch (ApiException e) {
+            Reply reply = refuse(request, "the check " + name + " of " + serviceId, e);
+            if (reply.status() == 200) {
+                var unused = registrations.removeCheck(fields.text("ID", name));
+            }
+            return reply;
+        }
+        return register(request, definition, replacesChecks);
     }
 
     private Reply deregister(Request request, String id) throws InterruptedException {
-        return finish(request, registrations.deregister(id), Reply.OK);
+        return finish(request, () -> registrations.deregister(id), Reply.OK);
     }
 
     private Reply maintenance(Request request, String id) throws InterruptedException {
@@ -157,8 +172,9 @@ final class AgentRoutes {
         if (request.value("enable").isEmpty() || reason.length() > REASON_CHARS_MAX) {
             throw ApiException.invalid("Pass enable=true or enable=false, and a reason of at most 1024 characters.");
         }
-        var publication = registrations.setMaintenance(id, request.flag("enable") ? reason : null);
-        return finish(request, publication, unknown("service", id));
+        boolean isEnabled = request.flag("enable");
+        return finish(
+                request, () -> registrations.setMaintenance(id, isEnabled ? reason : null), unknown("service", id));
     }
 
     private Reply update(Request request, String id) throws InterruptedException {
@@ -167,22 +183,29 @@ final class AgentRoutes {
     }
 
     private Reply report(Request request, String id, String status, String output) throws InterruptedException {
-        return finish(request, registrations.report(id, status, output), unknown("check", id));
+        return finish(request, () -> registrations.report(id, status, output), unknown("check", id));
     }
 
-    private static Reply unknown(String kind, String id) {
+    static Reply unknown(String kind, String id) {
         // Clients look for the first words, and then register again.
         return Reply.text(404, "Unknown " + kind + " ID \"" + id + "\". This agent has no such registration.");
     }
 
     /** Completes a write, whose publication is empty if this agent does not have the instance. */
-    private Reply finish(Request request, Optional<CompletableFuture<Peer>> publication, Reply ifUnknown)
+    private Reply finish(Request request, Supplier<Optional<CompletableFuture<Peer>>> change, Reply ifUnknown)
             throws InterruptedException {
-        Reply reply = forward(request, publication.isPresent() ? Reply.OK : ifUnknown);
+        // Consul goes first, so that the mirror cannot undo the change.
+        Reply reply = forward(request, Reply.OK);
+        Optional<CompletableFuture<Peer>> publication = change.get();
         if (publication.isPresent()) {
             awaitVisible(publication.get());
         }
-        return reply;
+        if (oldConsul != null) {
+            return reply;
+        }
+        // The change is kept for when the credential works again, but it has no effect until then.
+        registry.requireAccepted();
+        return publication.isPresent() ? reply : ifUnknown;
     }
 
     /** Returns the old Consul agent's response to the request, or the given one if there is no such agent. */

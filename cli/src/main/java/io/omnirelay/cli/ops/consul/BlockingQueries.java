@@ -1,7 +1,9 @@
 package io.omnirelay.cli.ops.consul;
 
+import io.omnirelay.cli.ops.consul.http.ApiException;
+import io.omnirelay.cli.ops.consul.http.Reply;
+import io.omnirelay.cli.ops.consul.http.Request;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -12,7 +14,6 @@ import java.util.function.Function;
  */
 final class BlockingQueries {
     static final int OPEN_MAX = 1024;
-    static final List<String> PARAMETERS = List.of("index", "wait", "stale", "consistent", "cached", "max_stale");
 
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);

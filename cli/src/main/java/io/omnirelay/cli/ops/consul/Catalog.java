@@ -1,6 +1,7 @@
 package io.omnirelay.cli.ops.consul;
 
 import io.meshkit.v1.Peer;
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -88,7 +89,10 @@ final class Catalog {
             long bytes = 0;
             for (String name : names) {
                 ServiceView view = view(name);
-                instances.addAll(read(view).value());
+                // Names that differ only in case can have the same instances.
+                read(view).value().stream()
+                        .filter(each -> each.service().name().equals(name))
+                        .forEach(instances::add);
                 bytes += view.heapBytes();
                 if (bytes > VIEW_BYTES_MAX) {
                     throw new ApiException(
@@ -132,19 +136,10 @@ final class Catalog {
         return services;
     }
 
-    /** Returns NODE/ID of each instance that would disappear without the old Consul agent, except Consul's servers. */
-    List<String> onlyInConsul() throws InterruptedException {
-        List<String> keys = new ArrayList<>();
-        for (String name : services().value().keySet()) {
-            ServiceView view = view(name);
-            if (!name.equals("consul") && !read(view).value().isEmpty()) {
-                keys.addAll(view.onlyInConsul());
-            }
-        }
-        if (!staleness().isZero()) {
-            throw new ApiException(500, "The registry or the old Consul agent does not answer. See the agent's log.");
-        }
-        return keys;
+    ServiceView.Sources sources(String name) throws InterruptedException {
+        ServiceView view = view(name);
+        var unused = read(view);
+        return view.sources();
     }
 
     /** Returns the tags of the role's instances, or empty if it has no instance. */

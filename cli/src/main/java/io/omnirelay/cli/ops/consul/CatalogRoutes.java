@@ -1,12 +1,18 @@
 package io.omnirelay.cli.ops.consul;
 
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.omnirelay.cli.ops.consul.Instance.Check;
 import io.omnirelay.cli.ops.consul.Instance.Node;
+import io.omnirelay.cli.ops.consul.http.ApiException;
+import io.omnirelay.cli.ops.consul.http.Reply;
+import io.omnirelay.cli.ops.consul.http.Request;
+import io.omnirelay.cli.ops.consul.http.Route;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,11 +31,13 @@ final class CatalogRoutes {
     }
 
     private final Catalog catalog;
+    private final Hosts hosts;
     private final BlockingQueries queries;
     private final ConsulSettings settings;
     private final String datacenter;
 
-    CatalogRoutes(Catalog catalog, BlockingQueries queries, ConsulSettings settings) {
+    CatalogRoutes(Catalog catalog, Hosts hosts, BlockingQueries queries, ConsulSettings settings) {
+        this.hosts = hosts;
         this.catalog = catalog;
         this.queries = queries;
         this.settings = settings;
@@ -38,22 +46,22 @@ final class CatalogRoutes {
 
     List<Route> routes() {
         return List.of(
-                read("/v1/catalog/services", this::services, "node-meta"),
-                read("/v1/catalog/service/", this::catalogService, "node-meta", "tag", "near"),
-                read("/v1/catalog/nodes", this::nodes, "node-meta"),
+                read("/v1/catalog/services", this::services),
+                read("/v1/catalog/service/", this::catalogService),
+                read("/v1/catalog/nodes", this::nodes),
+                read("/v1/catalog/node/", this::node),
+                read("/v1/catalog/node-services/", this::node),
+                read("/v1/health/node/", this::nodeChecks),
                 read("/v1/catalog/datacenters", (request, _) -> json(request, List.of(datacenter))),
-                read("/v1/health/service/", this::healthService, "node-meta", "tag", "near", "passing"),
-                read("/v1/health/checks/", this::serviceChecks, "node-meta"),
-                read("/v1/health/state/", this::checksInState, "node-meta"),
+                read("/v1/health/service/", this::healthService),
+                read("/v1/health/checks/", this::serviceChecks),
+                read("/v1/health/state/", this::checksInState),
                 read("/v1/status/leader", (request, _) -> json(request, leader())),
-                read("/v1/status/peers", (request, _) -> json(request, List.of(self()))),
-                read("/v1/meshkit/only-in-consul", (request, _) -> json(request, catalog.onlyInConsul())));
+                read("/v1/status/peers", (request, _) -> json(request, List.of(self()))));
     }
 
-    private static Route read(String path, Route.Handler handler, String... filters) {
-        List<String> parameters = Stream.concat(BlockingQueries.PARAMETERS.stream(), Stream.of(filters))
-                .toList();
-        return new Route("GET", path, parameters, handler);
+    private static Route read(String path, Route.Handler handler) {
+        return new Route("GET", path, List.of(), handler);
     }
 
     private static Reply json(Request request, Object value) {
@@ -72,12 +80,14 @@ final class CatalogRoutes {
     }
 
     private Reply services(Request request, String unusedName) throws InterruptedException {
-        if (!request.has("node-meta")) {
+        Predicate<JsonObject> filter = FilterSchema.CATALOG_ENTRY.filter(request);
+        if (!request.has("node-meta") && request.value("filter").isEmpty()) {
             return queries.answer(request, catalog::services, answer -> json(request, answer.value()));
         }
         return queries.answer(request, catalog::instances, answer -> {
             Map<String, Set<String>> tags = new TreeMap<>();
             select(request, answer)
+                    .filter(instance -> filter.test(ConsulJson.catalogEntry(instance, datacenter, answer.index())))
                     .map(Instance::service)
                     .forEach(service -> tags.computeIfAbsent(service.name(), _ -> new TreeSet<>())
                             .addAll(service.tags()));
@@ -86,26 +96,81 @@ final class CatalogRoutes {
     }
 
     private Reply nodes(Request request, String unusedName) throws InterruptedException {
-        return list(request, catalog::instances, (instances, index) -> {
-            Map<String, Node> nodes = new TreeMap<>();
-            instances.forEach(instance -> nodes.putIfAbsent(instance.node().name(), instance.node()));
-            return nodes.values().stream().map(node -> ConsulJson.indexed(ConsulJson.node(node, datacenter), index));
+        Predicate<JsonObject> filter = FilterSchema.NODE.filter(request);
+        return queries.answer(
+                request,
+                hosts::all,
+                answer -> Reply.array(
+                        request,
+                        answer.value().stream()
+                                .filter(node -> hasMeta(request, node))
+                                .sorted(order(request))
+                                .map(node -> ConsulJson.indexed(ConsulJson.node(node, datacenter), answer.index()))
+                                .filter(filter)));
+    }
+
+    /** Answers {@code catalog/node}, which has the services by id, and {@code node-services}, which has a list. */
+    private Reply node(Request request, String name) throws InterruptedException {
+        Predicate<JsonObject> filter = FilterSchema.SERVICE.filter(request);
+        boolean isList = request.path().startsWith("/v1/catalog/node-services/");
+        Optional<Node> known = hosts.find(name);
+        return queries.answer(request, () -> instancesOn(name), answer -> {
+            Optional<Node> node =
+                    known.or(() -> answer.value().stream().map(Instance::node).findFirst());
+            if (node.isEmpty()) {
+                return Reply.json(
+                        request,
+                        isList
+                                ? ConsulJson.object("Node", JsonNull.INSTANCE, "Services", JsonNull.INSTANCE)
+                                : JsonNull.INSTANCE);
+            }
+            JsonObject byId = new JsonObject();
+            answer.value().stream()
+                    .map(instance -> ConsulJson.indexed(ConsulJson.service(instance.service()), answer.index()))
+                    .filter(filter)
+                    .forEach(service -> byId.add(service.get("ID").getAsString(), service));
+            return Reply.json(
+                    request,
+                    ConsulJson.object(
+                            "Node",
+                            ConsulJson.indexed(ConsulJson.node(node.get(), datacenter), answer.index()),
+                            "Services",
+                            isList ? ConsulJson.array(byId.asMap().values().stream()) : byId));
         });
+    }
+
+    private Reply nodeChecks(Request request, String name) throws InterruptedException {
+        if (settings.oldConsul() != null && instancesOn(name).value().isEmpty()) {
+            throw ApiException.unsupported("The checks of a host without instances are not listed.");
+        }
+        return checks(request, () -> instancesOn(name), _ -> true);
+    }
+
+    private Indexed<List<Instance>> instancesOn(String node) throws InterruptedException {
+        Indexed<List<Instance>> all = catalog.instances();
+        return new Indexed<>(
+                all.value().stream()
+                        .filter(each -> each.node().name().equalsIgnoreCase(node))
+                        .toList(),
+                all.index());
     }
 
     private Reply catalogService(Request request, String name) throws InterruptedException {
         return list(
                 request,
+                FilterSchema.CATALOG_ENTRY,
                 new OneService(catalog, name),
-                (instances, index) -> instances.map(instance -> ConsulJson.catalogEntry(instance, datacenter, index)));
+                (instances, index) -> withTags(request, instances)
+                        .map(instance -> ConsulJson.catalogEntry(instance, datacenter, index)));
     }
 
     private Reply healthService(Request request, String name) throws InterruptedException {
         boolean onlyPassing = request.flag("passing");
         return list(
                 request,
+                FilterSchema.HEALTH_ENTRY,
                 new OneService(catalog, name),
-                (instances, index) -> instances
+                (instances, index) -> withTags(request, instances)
                         .filter(instance -> !onlyPassing || instance.isPassing())
                         .map(instance -> ConsulJson.healthEntry(instance, datacenter, index)));
     }
@@ -120,7 +185,7 @@ final class CatalogRoutes {
 
     private Reply checks(Request request, BlockingQueries.Source<List<Instance>> source, Predicate<Check> filter)
             throws InterruptedException {
-        return list(request, source, (instances, index) -> {
+        return list(request, FilterSchema.CHECK, source, (instances, index) -> {
             // The instances of a node share its checks, which are listed once.
             Set<List<String>> nodeChecks = new HashSet<>();
             return instances.flatMap(instance -> instance.checks().stream()
@@ -134,40 +199,39 @@ final class CatalogRoutes {
     /** Answers with an array that is made from the instances that the request selects, and from their index. */
     private Reply list(
             Request request,
+            FilterSchema schema,
             BlockingQueries.Source<List<Instance>> source,
             BiFunction<Stream<Instance>, Long, Stream<JsonObject>> render)
             throws InterruptedException {
-        Comparator<Instance> order = order(request);
+        Comparator<Instance> order = Comparator.comparing(Instance::node, order(request));
+        Predicate<JsonObject> filter = schema.filter(request);
         return queries.answer(
                 request,
                 source,
                 answer -> Reply.array(
-                        request, render.apply(select(request, answer).sorted(order), answer.index())));
+                        request,
+                        render.apply(select(request, answer).sorted(order), answer.index())
+                                .filter(filter)));
     }
 
-    /** The agent measures no round-trip times, and knows only that its own host is the nearest. */
-    private Comparator<Instance> order(Request request) {
-        return switch (request.value("near")) {
-            case "" -> (_, _) -> 0;
-            case "_agent" ->
-                Comparator.comparing(
-                        each -> !each.node().name().equals(settings.node().name()));
-            default -> throw ApiException.invalid("The parameter near can only be _agent.");
-        };
+    /** The agent measures no round-trip times, and knows only that a host is the nearest to itself. */
+    private Comparator<Node> order(Request request) {
+        String near = request.value("near").equals("_agent") ? settings.nodeName() : request.value("near");
+        return Comparator.comparing(node -> !node.name().equals(near));
     }
 
     private static Stream<Instance> select(Request request, Indexed<List<Instance>> answer) {
-        return answer.value().stream()
-                .filter(instance -> request.values("tag").stream().allMatch(tag -> hasTag(instance, tag)))
-                .filter(instance -> request.values("node-meta").stream().allMatch(pair -> hasMeta(instance, pair)));
+        return answer.value().stream().filter(instance -> hasMeta(request, instance.node()));
     }
 
-    private static boolean hasTag(Instance instance, String tag) {
-        return instance.service().tags().stream().anyMatch(tag::equalsIgnoreCase);
+    private static Stream<Instance> withTags(Request request, Stream<Instance> instances) {
+        return instances.filter(instance -> request.values("tag").stream().allMatch(instance::hasTag));
     }
 
-    private static boolean hasMeta(Instance instance, String pair) {
-        String[] parts = pair.split(":", 2);
-        return (parts.length == 2 ? parts[1] : "").equals(instance.node().meta().get(parts[0]));
+    private static boolean hasMeta(Request request, Node node) {
+        return request.values("node-meta").stream()
+                .map(pair -> pair.split(":", 2))
+                .allMatch(parts ->
+                        (parts.length == 2 ? parts[1] : "").equals(node.meta().get(parts[0])));
     }
 }

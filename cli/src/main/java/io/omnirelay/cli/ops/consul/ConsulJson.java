@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.omnirelay.cli.ops.consul.Instance.Check;
 import io.omnirelay.cli.ops.consul.Instance.Node;
+import io.omnirelay.cli.ops.consul.Instance.Origin;
 import io.omnirelay.cli.ops.consul.Instance.Service;
 import io.omnirelay.cli.ops.consul.Instance.Weights;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +81,7 @@ final class ConsulJson {
         if (!service.taggedAddresses().isEmpty()) {
             json.add("TaggedAddresses", service.taggedAddresses());
         }
+        service.extras().asMap().forEach(json::add);
         return json;
     }
 
@@ -108,22 +110,32 @@ final class ConsulJson {
 
     /** Returns an element of the response of {@code /v1/catalog/service}. */
     static JsonObject catalogEntry(Instance instance, String datacenter, long index) {
-        JsonObject entry = node(instance.node(), datacenter);
-        entry.add("NodeMeta", entry.remove("Meta"));
-        entry.addProperty("ServiceKind", "");
-        service(instance.service())
-                .asMap()
-                .forEach((name, value) -> entry.add(name.equals("Service") ? "ServiceName" : "Service" + name, value));
-        return indexed(entry, index);
+        return indexed(flatten(node(instance.node(), datacenter), service(instance.service())), index);
+    }
+
+    /** Adds the fields of a service to those of its node, under the names that they have in the catalog. */
+    static JsonObject flatten(JsonObject node, JsonObject service) {
+        node.add("NodeMeta", node.remove("Meta"));
+        node.addProperty("ServiceKind", "");
+        service.asMap()
+                .forEach((name, value) -> node.add(name.equals("Service") ? "ServiceName" : "Service" + name, value));
+        return node;
     }
 
     /** Returns only what {@link #readInstance} needs, so that the checks do not repeat the tags. */
     static JsonObject compact(Instance instance) {
         Node node = instance.node();
-        return object(
+        JsonObject json = object(
                 "Node", object("Node", node.name(), "Address", node.address(), "Meta", node.meta()),
                 "Service", service(instance.service()),
                 "Checks", array(instance.checks().stream().map(ConsulJson::compact)));
+        if (instance.origin() == Origin.ATTACHED_AGENT) {
+            json.addProperty("Attached", true);
+        }
+        if (!instance.gaps().isEmpty()) {
+            json.add("Gaps", tree(instance.gaps()));
+        }
+        return json;
     }
 
     static JsonObject compact(Check check) {
@@ -139,12 +151,18 @@ final class ConsulJson {
     /** Reads a {@link #healthEntry} or the {@link #compact} form. */
     static Instance readInstance(JsonElement json) {
         Fields entry = new Fields(json);
-        Fields node = new Fields(entry.object("Node"));
         Fields service = new Fields(entry.object("Service"));
         return new Instance(
-                new Node(node.text("Node"), node.text("Address"), node.textMap("Meta")),
+                readNode(entry.object("Node")),
                 readService(service, service.text("Service")),
-                entry.list("Checks").stream().map(ConsulJson::readCheck).toList());
+                entry.list("Checks").stream().map(ConsulJson::readCheck).toList(),
+                entry.flag("Attached") ? Origin.ATTACHED_AGENT : Origin.AGENT,
+                entry.texts("Gaps"));
+    }
+
+    static Node readNode(JsonElement json) {
+        Fields node = new Fields(json);
+        return new Node(node.text("Node"), node.text("Address"), node.textMap("Meta"));
     }
 
     static Service readService(Fields service, String name) {
@@ -160,7 +178,22 @@ final class ConsulJson {
                         ? new Weights(weights.number("Passing"), weights.number("Warning"))
                         : Weights.DEFAULT,
                 service.flag("EnableTagOverride"),
-                service.object("TaggedAddresses"));
+                service.object("TaggedAddresses"),
+                readExtras(service));
+    }
+
+    /** Only the instances of the old Consul agent can have the fields of Connect, or several ports. */
+    private static JsonObject readExtras(Fields service) {
+        Fields locality = new Fields(service.object("Locality"));
+        JsonObject extras = object(
+                "SocketPath", service.text("SocketPath"),
+                "Locality", object("Region", locality.text("Region"), "Zone", locality.text("Zone")),
+                "Kind", service.text("Kind").equals("typical") ? "" : service.text("Kind"),
+                "Proxy", service.object("Proxy"),
+                "Connect", service.object("Connect"),
+                "Ports", service.list("Ports"));
+        extras.entrySet().removeIf(field -> Fields.isEmpty(field.getValue()));
+        return extras;
     }
 
     static Check readCheck(JsonElement json) {

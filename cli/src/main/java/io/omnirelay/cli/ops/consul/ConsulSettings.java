@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param directory where registrations are saved
  * @param oldConsul the URL of this host's Consul agent during a migration, without a path
  * @param oldConsulToken the ACL token for that agent, or empty
+ * @param dns null if the agent serves no DNS
  */
 public record ConsulSettings(
         InetSocketAddress listen,
@@ -26,7 +27,16 @@ public record ConsulSettings(
         Map<String, String> nodeMeta,
         Path directory,
         @Nullable URI oldConsul,
-        String oldConsulToken) {
+        String oldConsulToken,
+        @Nullable Dns dns) {
+
+    /**
+     * The settings of the DNS server.
+     *
+     * @param domain without a final dot
+     * @param onlyPassing true if instances with a warning are left out
+     */
+    public record Dns(InetSocketAddress listen, String domain, boolean onlyPassing) {}
 
     Node node() {
         return new Node(nodeName, nodeAddress, nodeMeta);

@@ -6,6 +6,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.time.Duration;
 import java.util.Collection;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Reads the fields of a JSON object as Consul does: names ignore case and underscores, and a missing or null field has
@@ -129,11 +131,30 @@ final class Fields {
                 : value.toString().matches("null|\"\"|\"0s\"|0|false|\\[]");
     }
 
+    /** Returns true if the field is present, even with an empty value. */
+    boolean has(String name) {
+        return values.containsKey(normalize(name));
+    }
+
+    /** Accepts fields that have no effect. */
+    void ignore(String... names) {
+        Stream.of(names).map(Fields::normalize).forEach(readNames::add);
+    }
+
+    /** Accepts the fields if they have the given value. */
+    void allowOnly(String value, String... names) {
+        for (String name : names) {
+            if (!text(name, value).equals(value)) {
+                throw ApiException.unsupported("The field " + name + " can only be " + value + ".");
+            }
+        }
+    }
+
     /** Refuses every field that has a value and was not read. */
     void refuseOthers() {
         for (String name : object.keySet()) {
             if (!readNames.contains(normalize(name)) && isSet(name)) {
-                throw ApiException.invalid("The field " + name + " is not supported. " + ConsulApi.SEE_DOCS);
+                throw ApiException.unsupported("The field " + name + " is not supported.");
             }
         }
     }

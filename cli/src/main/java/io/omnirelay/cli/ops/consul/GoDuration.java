@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.consul;
 
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -7,9 +7,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** One instance of a service in Consul's data model: the host that runs it, its description, and its checks. */
-record Instance(Node node, Service service, List<Check> checks) {
+/**
+ * One instance of a service in Consul's data model: the host that runs it, its description, and its checks.
+ *
+ * @param gaps why its health could change without the old Consul agent of its host
+ */
+record Instance(Node node, Service service, List<Check> checks, Origin origin, List<String> gaps) {
     static final String PASSING = "passing";
     static final String WARNING = "warning";
     static final String CRITICAL = "critical";
@@ -17,6 +22,20 @@ record Instance(Node node, Service service, List<Check> checks) {
     private static final int OBJECT_BYTES = 64;
     /** A character takes up to two bytes in the instance, and again in each copy that an answer needs. */
     private static final int CHAR_BYTES = 8;
+
+    /** Who decides about the health of an instance. */
+    enum Origin {
+        /** The agent of its host. */
+        AGENT,
+        /** The old Consul agent of its host, whose results our agent copies. */
+        ATTACHED_AGENT,
+        /** A peer that was not registered through the Consul API. */
+        PEER
+    }
+
+    Instance(Node node, Service service, List<Check> checks) {
+        this(node, service, checks, Origin.AGENT, List.of());
+    }
 
     /** A host. Consul calls it a node, which has nothing to do with the nodes of the registry. */
     record Node(String name, String address, Map<String, String> meta) {}
@@ -26,6 +45,7 @@ record Instance(Node node, Service service, List<Check> checks) {
      *
      * @param id unique on its node
      * @param address empty if the instance has the address of its node
+     * @param extras the fields that are only stored and returned, such as {@code SocketPath}
      */
     record Service(
             String id,
@@ -36,7 +56,8 @@ record Instance(Node node, Service service, List<Check> checks) {
             Map<String, String> meta,
             Weights weights,
             boolean enableTagOverride,
-            JsonObject taggedAddresses) {}
+            JsonObject taggedAddresses,
+            JsonObject extras) {}
 
     /** An instance's share of the calls while its checks pass, and while one of them has a warning. */
     record Weights(int passing, int warning) {
@@ -45,6 +66,14 @@ record Instance(Node node, Service service, List<Check> checks) {
 
     /** The state of a health check. A check of the node applies to all of the node's instances. */
     record Check(String id, String name, String type, String notes, String status, String output, boolean ofNode) {
+        boolean isMaintenance() {
+            return id.equals(CheckDefinition.NODE_MAINTENANCE) || id.startsWith(CheckDefinition.maintenanceId(""));
+        }
+
+        boolean isTtl() {
+            return type.equals("ttl");
+        }
+
         Check with(String newStatus, String newOutput) {
             return new Check(id, name, type, notes, newStatus, newOutput, ofNode);
         }
@@ -59,7 +88,9 @@ record Instance(Node node, Service service, List<Check> checks) {
     long heapBytes() {
         long bytes = heapBytes(List.of(node.name(), node.address(), service.id(), service.name(), service.address()))
                 + heapBytes(service.tags())
-                + heapBytes(service.taggedAddresses());
+                + heapBytes(service.taggedAddresses())
+                + heapBytes(service.extras())
+                + heapBytes(gaps);
         for (Map<String, String> meta : List.of(node.meta(), service.meta())) {
             bytes += heapBytes(meta.keySet()) + heapBytes(meta.values());
         }
@@ -90,6 +121,24 @@ record Instance(Node node, Service service, List<Check> checks) {
                                 .sum();
                     default -> heapBytes(List.of(json.toString()));
                 };
+    }
+
+    /** Returns the address at which the instance is called. */
+    String address() {
+        return service.address().isEmpty() ? node.address() : service.address();
+    }
+
+    boolean hasTag(String tag) {
+        return service.tags().stream().anyMatch(tag::equalsIgnoreCase);
+    }
+
+    /** Returns the worst status of the checks. */
+    String status() {
+        return firstCritical().isPresent() ? CRITICAL : isPassing() ? PASSING : WARNING;
+    }
+
+    Instance withChecks(Stream<Check> others) {
+        return new Instance(node, service, others.toList(), origin, gaps);
     }
 
     boolean isPassing() {

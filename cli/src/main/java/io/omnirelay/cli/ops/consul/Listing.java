@@ -12,6 +12,7 @@ import io.meshkit.v1.ServiceEndpoint;
 import io.meshkit.v1.ServiceSubset;
 import io.omnirelay.cli.ops.consul.Instance.Check;
 import io.omnirelay.cli.ops.consul.Instance.Node;
+import io.omnirelay.cli.ops.consul.Instance.Origin;
 import io.omnirelay.cli.ops.consul.Instance.Service;
 import io.omnirelay.cli.ops.consul.Instance.Weights;
 import io.omnirelay.cli.output.Names;
@@ -71,6 +72,15 @@ final class Listing {
         }
     }
 
+    String name() {
+        return name;
+    }
+
+    /** Returns true if a service record defines the service, and not a role alone. */
+    boolean hasRecord() {
+        return resolution.getService().hasMeta();
+    }
+
     long heapBytes() {
         return 2L * resolution.getSerializedSize() + (long) ENDPOINT_BYTES * endpoints.size();
     }
@@ -98,7 +108,7 @@ final class Listing {
         if (!isComplete) {
             endpoints.forEach((id, endpoint) -> members.put(id, sketch(endpoint)));
         }
-        peers.filter(peer -> !resolution.getService().hasMeta() || endpoints.containsKey(peer.getId()))
+        peers.filter(peer -> !hasRecord() || endpoints.containsKey(peer.getId()))
                 .forEach(peer -> members.put(peer.getId(), peer));
         return members.values().stream()
                 .filter(Listing::isListed)
@@ -156,8 +166,11 @@ final class Listing {
                         service.meta(),
                         weights(endpoint).orElse(service.weights()),
                         service.enableTagOverride(),
-                        service.taggedAddresses()),
-                checks);
+                        service.taggedAddresses(),
+                        service.extras()),
+                checks,
+                instance.origin(),
+                instance.gaps());
     }
 
     private static boolean isDown(ServiceEndpoint endpoint) {
@@ -184,9 +197,9 @@ final class Listing {
         int port = address.matches() ? Integer.parseInt(address.group(2)) : 0;
         Map<String, String> meta = new TreeMap<>(peer.getMeta().getLabelsMap());
         List<String> tags = peer.getCapabilitiesList();
-        Service service =
-                new Service(peer.getId(), name, tags, host, port, meta, Weights.DEFAULT, false, new JsonObject());
-        return new Instance(new Node(peer.getId(), host, Map.of()), service, List.of());
+        Service service = new Service(
+                peer.getId(), name, tags, host, port, meta, Weights.DEFAULT, false, new JsonObject(), new JsonObject());
+        return new Instance(new Node(peer.getId(), host, Map.of()), service, List.of(), Origin.PEER, List.of());
     }
 
     /** Returns why the peer gets no calls even if it is healthy, or an empty string. */

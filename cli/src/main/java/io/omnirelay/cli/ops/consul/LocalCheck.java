@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * into Consul's statuses. Not thread-safe.
  */
 final class LocalCheck implements AutoCloseable {
-    private static final int OUTPUT_CHARS_MAX = 1024;
-
     private final CheckDefinition definition;
     private Check state;
     private Instant reportedAt;
@@ -31,6 +29,9 @@ final class LocalCheck implements AutoCloseable {
         this.state = definition.initial().with(last.status(), last.output());
         this.reportedAt = reportedAt;
         this.criticalSince = Instant.now();
+        // As in Consul, the first result counts at once.
+        this.successes = definition.successesBeforePassing();
+        this.failures = definition.failuresBeforeCritical();
     }
 
     /** Starts running the probe, if the check has one. The listener must not block. */
@@ -61,6 +62,8 @@ final class LocalCheck implements AutoCloseable {
         failures = isUp ? 0 : failures + 1;
         if (isUp ? successes >= definition.successesBeforePassing() : failures >= definition.failuresBeforeCritical()) {
             report(isBusy ? Instance.WARNING : isUp ? Instance.PASSING : Instance.CRITICAL, result.getMessage(), now);
+        } else if (!isUp && failures >= definition.failuresBeforeWarning()) {
+            report(Instance.WARNING, result.getMessage(), now);
         }
     }
 
@@ -68,7 +71,7 @@ final class LocalCheck implements AutoCloseable {
         if (!isCritical()) {
             criticalSince = now;
         }
-        state = state.with(status, output.substring(0, Math.min(output.length(), OUTPUT_CHARS_MAX)));
+        state = state.with(status, output.substring(0, Math.min(output.length(), definition.outputCharsMax())));
         reportedAt = now;
     }
 

@@ -3,12 +3,13 @@ package io.omnirelay.cli.ops.consul;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.omnirelay.cli.ops.consul.Instance.Check;
+import com.google.protobuf.ByteString;
+import io.omnirelay.cli.ops.consul.http.ApiException;
+import io.omnirelay.cli.ops.consul.http.PassedRequests;
+import io.omnirelay.cli.ops.consul.http.Reply;
+import io.omnirelay.cli.ops.consul.http.Request;
+import io.omnirelay.cli.ops.consul.http.Upstream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -28,15 +29,19 @@ import java.util.function.Function;
  * queries signal when that catalog changes. Thread-safe.
  */
 final class OldConsul implements AutoCloseable {
-    private static final int CALL_TIMEOUT_MS = 3_000;
+
     private static final int WATCH_SECONDS = 10;
-    private static final int RESPONSE_BYTES_MAX = 16 << 20;
+    /** Allows for the jitter that Consul adds to the wait. */
+    private static final Duration WATCH_TIMEOUT = Upstream.CALL_TIMEOUT.plusSeconds(WATCH_SECONDS + 1);
+
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** Limits the load that a catalog with constant changes causes. */
     private static final Duration WATCH_PAUSE = Duration.ofMillis(100);
 
-    private final URI address;
+    private final Upstream upstream;
+    private final PassedRequests passed = new PassedRequests();
+    private final String host;
     private final String token;
     private final Changes changes;
     private final Consumer<String> log;
@@ -50,17 +55,17 @@ final class OldConsul implements AutoCloseable {
     private volatile long lastContactNanos = System.nanoTime();
 
     OldConsul(URI address, String token, Changes changes, Consumer<String> log) {
-        this.address = address;
+        this.upstream = new Upstream(address);
+        this.host = address.getHost();
         this.token = token;
         this.changes = changes;
         this.log = log;
     }
 
-    void start(ConsulSettings settings, Registrations registrations) {
+    void start() {
         for (String path : List.of("/v1/catalog/services", "/v1/health/state/any")) {
             threads.add(Thread.startVirtualThread(() -> watch(path)));
         }
-        threads.add(Thread.startVirtualThread(() -> introduce(settings, registrations)));
     }
 
     /** Returns a number that increases whenever Consul's catalog may have changed. */
@@ -74,11 +79,7 @@ final class OldConsul implements AutoCloseable {
 
     /** Returns the instances of a service, or empty if Consul does not answer. */
     Optional<List<Instance>> instances(String name) throws InterruptedException {
-        return read(
-                "/v1/health/service/" + encode(name) + "?stale",
-                json -> json.getAsJsonArray().asList().stream()
-                        .map(ConsulJson::readInstance)
-                        .toList());
+        return list("/v1/health/service/" + encode(name) + "?stale", ConsulJson::readInstance);
     }
 
     /** Returns the tags of each service, or empty if Consul does not answer. */
@@ -98,15 +99,60 @@ final class OldConsul implements AutoCloseable {
         return read(path, JsonElement::getAsJsonObject).orElseGet(JsonObject::new);
     }
 
-    /** Sends a write to Consul, and returns its response. */
+    /** Returns the elements of the array at a path, or empty if Consul does not answer. */
+    <T> Optional<List<T>> list(String target, Function<JsonElement, T> parser) throws InterruptedException {
+        return read(
+                target,
+                json -> json.getAsJsonArray().asList().stream().map(parser).toList());
+    }
+
+    /** Reads an object from Consul's agent, which answers even while its servers are down. */
+    JsonObject fetch(String path) throws IOException {
+        return Fields.parse(get(path, Upstream.CALL_TIMEOUT).body()).getAsJsonObject();
+    }
+
+    /** Sends a write to Consul, and returns its response or the reason why there is none. */
     Reply write(String target, String body) {
         try {
-            Reply reply = call("PUT", target, body, CALL_TIMEOUT_MS);
-            changed();
-            return reply;
+            return put(target, body);
         } catch (IOException e) {
-            return Reply.text(500, "The old Consul agent at " + address + " does not answer: " + e.getMessage());
+            return upstream.failure(e);
         }
+    }
+
+    Reply put(String target, String body) throws IOException {
+        Reply reply = call("PUT", target, body, Upstream.CALL_TIMEOUT);
+        changed();
+        return reply;
+    }
+
+    /** Lets Consul answer a request that this agent cannot, and notes that for the readiness check. */
+    Reply passOn(Request request, String reason) throws InterruptedException {
+        try (PassedRequests.Call call = passed.begin(PassedRequests.kindOf(request), reason)) {
+            Reply reply = upstream.pass(request);
+            if (reply.status() == 400) {
+                call.discard();
+            }
+            if (!request.method().equals("GET") && request.path().matches("/v1/(agent|catalog)/.*")) {
+                changed();
+            }
+            return reply;
+        }
+    }
+
+    /** Returns Consul's answer to a read for which this agent has a less detailed one. It uses the client's token. */
+    Optional<Reply> tryAnswer(Request request) throws InterruptedException {
+        return reachable
+                ? Optional.of(upstream.pass(request)).filter(reply -> reply.status() != 403 && reply.status() != 500)
+                : Optional.empty();
+    }
+
+    String host() {
+        return host;
+    }
+
+    PassedRequests passed() {
+        return passed;
     }
 
     static String encode(String text) {
@@ -118,7 +164,7 @@ final class OldConsul implements AutoCloseable {
         try {
             // A refusal may be about one name, so it does not count as an outage. The watches notice those.
             Optional<Reply> reply =
-                    reachable ? Optional.of(call("GET", target, "", CALL_TIMEOUT_MS)) : Optional.empty();
+                    reachable ? Optional.of(call("GET", target, "", Upstream.CALL_TIMEOUT)) : Optional.empty();
             return reply.filter(each -> each.status() == 200).map(each -> parser.apply(Fields.parse(each.body())));
         } catch (IOException | ApiException | IllegalStateException e) {
             setReachable(false, target + ": " + e.getMessage());
@@ -133,10 +179,9 @@ final class OldConsul implements AutoCloseable {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 try {
-                    String target = path + "?stale&wait=" + WATCH_SECONDS + "s&index=" + (reachable ? index : "0");
-                    index = get(target, WATCH_SECONDS * 1_100 + CALL_TIMEOUT_MS)
-                            .headers()
-                            .getOrDefault("X-Consul-Index", "0");
+                    String target =
+                            path + "?stale&wait=" + WATCH_SECONDS + "s&index=" + (reachable ? encode(index) : "0");
+                    index = get(target, WATCH_TIMEOUT).headers().getOrDefault("X-Consul-Index", "0");
                     setReachable(true, "");
                     changed();
                     Thread.sleep(WATCH_PAUSE);
@@ -150,85 +195,28 @@ final class OldConsul implements AutoCloseable {
         }
     }
 
-    /** Gives Consul the saved registrations that it lacks, which makes the way back possible at any time. */
-    private void introduce(ConsulSettings settings, Registrations registrations) {
-        try {
-            Optional<JsonObject> known = Optional.empty();
-            for (Duration pause = Duration.ZERO; known.isEmpty(); pause = RETRY_INTERVAL) {
-                Thread.sleep(pause);
-                known = read("/v1/agent/services", JsonElement::getAsJsonObject);
-            }
-            String node = new Fields(new Fields(object("/v1/agent/self")).object("Config")).text("NodeName");
-            if (!node.isEmpty() && !node.equals(settings.node().name())) {
-                log.accept("the old Consul agent is the node " + node + ", so this host's instances will be listed"
-                        + " twice; restart with --consul-node " + node);
-            }
-            for (Instance instance : registrations.instances()) {
-                if (!known.get().has(instance.service().id())) {
-                    registrations.definition(instance.service().id()).ifPresent(each -> copy(each, instance.checks()));
-                }
-            }
-        } catch (InterruptedException e) {
-            // close() was called.
-        }
-    }
-
-    private void copy(ServiceDefinition definition, List<Check> states) {
-        String id = definition.service().id();
-        Reply reply = write("/v1/agent/service/register", definition.toJson().toString());
-        for (Check check : states) {
-            if (reply.status() == 200 && check.type().equals(CheckDefinition.MAINTENANCE)) {
-                reply = write(
-                        "/v1/agent/service/maintenance/" + encode(id) + "?enable=true&reason=" + encode(check.notes()),
-                        "");
-            } else if (reply.status() == 200 && check.type().equals("ttl")) {
-                reply = write(
-                        "/v1/agent/check/update/" + encode(check.id()),
-                        ConsulJson.object("Status", check.status(), "Output", check.output())
-                                .toString());
-            }
-        }
-        log.accept(id + (reply.status() == 200 ? ": copied to Consul" : ": failed to copy to Consul: " + reply.body()));
-    }
-
-    private Reply get(String target, int timeoutMs) throws IOException {
-        Reply reply = call("GET", target, "", timeoutMs);
+    private Reply get(String target, Duration timeout) throws IOException {
+        Reply reply = call("GET", target, "", timeout);
         if (reply.status() != 200) {
             throw new IOException("status " + reply.status() + ": " + reply.body());
         }
         return reply;
     }
 
-    /** Uses URLConnection, which needs several megabytes less than the JDK's newer client. */
-    private Reply call(String method, String target, String body, int timeoutMs) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(address + target).toURL().openConnection(Proxy.NO_PROXY);
-        connection.setRequestMethod(method);
-        connection.setInstanceFollowRedirects(false);
-        connection.setConnectTimeout(CALL_TIMEOUT_MS);
-        connection.setReadTimeout(timeoutMs);
-        if (!token.isEmpty()) {
-            connection.setRequestProperty("X-Consul-Token", token);
-        }
-        if (method.equals("PUT")) {
-            connection.setDoOutput(true);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(body.getBytes(StandardCharsets.UTF_8));
-            }
-        }
-        int status = connection.getResponseCode();
-        try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-            String text = in == null ? "" : new String(in.readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);
-            String index = connection.getHeaderField("X-Consul-Index");
-            Reply reply = Reply.text(status, text);
-            return index == null ? reply : reply.with("X-Consul-Index", encode(index));
-        }
+    private Reply call(String method, String target, String body, Duration timeout) throws IOException {
+        return upstream.call(
+                method,
+                target,
+                token.isEmpty() ? Map.of() : Map.of("X-Consul-Token", token),
+                ByteString.copyFromUtf8(body),
+                timeout);
     }
 
     private synchronized void setReachable(boolean isReachable, String cause) {
         if (reachable != isReachable && !Thread.currentThread().isInterrupted()) {
             lastContactNanos = System.nanoTime();
             reachable = isReachable;
+            changed();
             log.accept(
                     isReachable
                             ? "the old Consul agent is reachable again"

@@ -4,10 +4,13 @@ import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.services.FairShares;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ServiceEndpoint;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,7 +38,9 @@ final class PeerCache {
     private final long bytesMax;
     private final FairShares shares;
     private final Consumer<String> log;
-    private final Map<String, Group> groupByKey = new HashMap<>();
+    private final TreeMap<String, Group> groupByKey =
+            new TreeMap<>(String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder()));
+    private final Map<String, Instant> renewalByKey = new HashMap<>();
     private final Map<Group, TreeMap<String, byte[]>> peersByGroup = new HashMap<>();
     private long nextWarningNanos = System.nanoTime();
 
@@ -59,6 +64,7 @@ final class PeerCache {
         synchronized (this) {
             drop(key, changedRoles);
             groupByKey.put(key, group);
+            PeerRecords.renewedAt(peer).ifPresent(time -> renewalByKey.put(key, time));
             peersByGroup.computeIfAbsent(group, _ -> new TreeMap<>()).put(key, encoded);
             changedRoles.add(peer.getRole());
             for (FairShares.Eviction eviction : shares.put(key, peer.getMeta().getUpdatedBy(), peer.getRole(), bytes)) {
@@ -73,7 +79,28 @@ final class PeerCache {
         drop(key(filter, id), changedRoles);
     }
 
+    /** Removes the critical instances that their agents last confirmed before the given time. */
+    synchronized void removeAbandoned(Instant oldest, Set<String> changedRoles) {
+        Map.copyOf(renewalByKey).forEach((key, time) -> {
+            if (time.isBefore(oldest)) {
+                shares.remove(key);
+                drop(key, changedRoles);
+            }
+        });
+    }
+
+    /** Returns the peers whose id starts with the prefix, ignoring case. */
+    synchronized List<Peer> withPrefix(String prefix) {
+        return groupByKey.tailMap(prefix).entrySet().stream()
+                .takeWhile(entry -> entry.getKey().regionMatches(/* ignoreCase= */ true, 0, prefix, 0, prefix.length()))
+                .map(entry -> parse(Objects.requireNonNull(
+                        encodedPeers(entry.getValue().filter(), entry.getValue().role())
+                                .get(entry.getKey()))))
+                .toList();
+    }
+
     private void drop(String key, Set<String> changedRoles) {
+        renewalByKey.remove(key);
         Group group = groupByKey.remove(key);
         if (group != null) {
             changedRoles.add(group.role());

@@ -14,6 +14,7 @@ import io.meshkit.v1.PeerDown;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +36,9 @@ final class PeerPublisher implements AutoCloseable {
 
     /** How often an unchanged record is compared with the registry's, and a refused one is sent again. */
     private static final Duration REPAIR_INTERVAL = Duration.ofMinutes(1);
+
+    /** How often a critical instance is written again. Readers drop it when that stops, because its host is dead. */
+    static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
 
     /**
      * The record that the registry should have.
@@ -120,7 +124,7 @@ final class PeerPublisher implements AutoCloseable {
         try {
             settle(next, write(next));
             lastFailure = null;
-            return REPAIR_INTERVAL;
+            return next.down() == null ? REPAIR_INTERVAL : RENEWAL_INTERVAL;
         } catch (RegistryException e) {
             if (e.code() != lastFailure && !thread.isInterrupted()) {
                 log.accept("failed to update the registry; will retry: "
@@ -144,15 +148,15 @@ final class PeerPublisher implements AutoCloseable {
         Peer stored = fetch(next.peer().getId());
         warnIfTakenOver(next.peer(), stored);
         Peer peer = PeerRecords.keepingAdditions(next.peer(), stored);
-        boolean isSame =
-                peer.getMeta().getAnnotationsMap().equals(stored.getMeta().getAnnotationsMap());
-        if (down != null) {
-            boolean isRecorded = (isSame || down.equals(DownReasons.STOPPED))
-                    && stored.getDown().getReason() == down.getReason();
-            boolean hasNothingToRemove = stored.getId().isEmpty() && down.equals(DownReasons.STOPPED);
-            return isRecorded || hasNothingToRemove ? stored : writeDown(peer, down, stored);
+        if (DownReasons.STOPPED.equals(down)) {
+            return stored.getId().isEmpty() || DownReasons.isCleanStop(stored)
+                    ? stored
+                    : writeDown(peer, DownReasons.STOPPED, stored);
         }
-        if (isSame
+        if (down != null) {
+            return writeDown(PeerRecords.renewed(peer, stored), down, stored);
+        }
+        if (peer.getMeta().getAnnotationsMap().equals(stored.getMeta().getAnnotationsMap())
                 && lease != null
                 && lease.isGood()
                 && lease.id() == stored.getLease().getId()) {

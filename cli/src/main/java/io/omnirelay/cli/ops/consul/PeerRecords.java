@@ -1,9 +1,13 @@
 package io.omnirelay.cli.ops.consul;
 
+import io.meshkit.domain.services.ServiceSelector;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RecordMeta;
 import io.omnirelay.cli.ops.consul.Instance.Service;
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -19,7 +23,10 @@ import java.util.stream.IntStream;
  */
 final class PeerRecords {
     /** This annotation holds the number of parts of the JSON. Each part has this key, a dot and its number. */
-    private static final String KEY = "meshkit.io/consul";
+    private static final String KEY = ServiceSelector.CONSUL_ANNOTATION;
+
+    /** Changes with each write of a critical instance, which has no lease to show that its host is alive. */
+    private static final String RENEWAL = KEY + ".renewal";
 
     private static final int PART_CHARS = 4000;
     private static final int TEXT_BYTES_MAX = 256;
@@ -50,10 +57,12 @@ final class PeerRecords {
         Peer.Builder peer = Peer.newBuilder()
                 .setId(peerId(instance.node().name(), service.id()))
                 .setRole(service.name());
-        if (service.port() > 0) {
-            String host = service.address().isEmpty() ? instance.node().address() : service.address();
-            String bracketed = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
-            peer.addEndpointsBuilder().setTransport(transport).setAddress(bracketed + ":" + service.port());
+        // Consul takes any text as an address, such as a URL.
+        String host = instance.address().replaceFirst("^\\[(.*)]$", "$1");
+        if (service.port() > 0 && host.matches("[\\w.-]{1,253}|[0-9A-Fa-f.]*(:[0-9A-Fa-f.]*){2,7}")) {
+            peer.addEndpointsBuilder()
+                    .setTransport(transport)
+                    .setAddress((host.contains(":") ? "[" + host + "]" : host) + ":" + service.port());
         }
         service.tags().stream()
                 .filter(PeerRecords::fits)
@@ -73,6 +82,23 @@ final class PeerRecords {
                     KEY + "." + i, json.substring(i * PART_CHARS, Math.min(json.length(), (i + 1) * PART_CHARS)));
         }
         return peer.setMeshVersion(meta.getLabelsOrDefault("version", "")).build();
+    }
+
+    static Peer renewed(Peer peer, Peer stored) {
+        return peer.toBuilder()
+                .setMeta(peer.getMeta().toBuilder()
+                        .putAnnotations(RENEWAL, String.valueOf(stored.getMeta().getModRevision())))
+                .build();
+    }
+
+    /** Returns when the agent last confirmed a critical instance. Empty for other peers, and for older agents. */
+    static Optional<Instant> renewedAt(Peer peer) {
+        return peer.getStatus() == PeerStatus.PEER_STATUS_LEFT
+                        && Listing.isListed(peer)
+                        && peer.getMeta().containsAnnotations(RENEWAL)
+                ? Optional.of(
+                        Instant.ofEpochSecond(peer.getMeta().getUpdatedAt().getSeconds()))
+                : Optional.empty();
     }
 
     /** Returns the new record with what operators have added to the stored one. */
@@ -128,8 +154,9 @@ final class PeerRecords {
                 .setAdminState(peer.getAdminState())
                 .setQuarantined(peer.getQuarantined())
                 .setDown(peer.getDown());
-        RecordMeta.Builder meta =
-                served.getMetaBuilder().setModRevision(peer.getMeta().getModRevision());
+        RecordMeta.Builder meta = served.getMetaBuilder()
+                .setCreateRevision(peer.getMeta().getCreateRevision())
+                .setModRevision(peer.getMeta().getModRevision());
         if (hasInstance) {
             peer.getMeta().getAnnotationsMap().forEach((key, value) -> {
                 if (key.startsWith(KEY)) {

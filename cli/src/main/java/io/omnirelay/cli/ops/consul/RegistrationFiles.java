@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.omnirelay.cli.ops.consul.Instance.Check;
 import io.omnirelay.cli.ops.consul.Instance.Service;
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -25,7 +26,9 @@ import java.util.function.Consumer;
  */
 final class RegistrationFiles implements AutoCloseable {
     /** A registration as it was saved. Its checks have not been started. */
-    record Saved(Service service, List<LocalCheck> checks, boolean isRemoved) {}
+    record Saved(Service service, List<LocalCheck> checks, List<Check> inConsul, boolean isRemoved) {}
+
+    private static final String AHEAD_MARKER = "ahead-of-consul";
 
     private final Path directory;
     private final FileChannel lock;
@@ -43,7 +46,7 @@ final class RegistrationFiles implements AutoCloseable {
     /** Reads all registrations. A damaged file is logged and left in place, so that the other services still start. */
     List<Saved> load(Consumer<String> log) throws IOException {
         List<Saved> all = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "service-*.json")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{service-*,node}.json")) {
             for (Path file : files) {
                 try {
                     all.add(parse(new Fields(Fields.parse(Files.readString(file)))));
@@ -60,7 +63,7 @@ final class RegistrationFiles implements AutoCloseable {
         List<LocalCheck> checks = new ArrayList<>();
         for (JsonElement json : saved.list("States")) {
             Check state = ConsulJson.readCheck(json);
-            CheckDefinition check = state.type().equals(CheckDefinition.MAINTENANCE)
+            CheckDefinition check = state.isMaintenance()
                     ? CheckDefinition.maintenance(definition.service().id(), state.notes())
                     : definition.checks().stream()
                             .filter(each -> each.id().equals(state.id()))
@@ -68,10 +71,15 @@ final class RegistrationFiles implements AutoCloseable {
                             .orElseThrow(() -> ApiException.invalid("check " + state.id() + " has no definition"));
             checks.add(new LocalCheck(check, state, Instant.parse(new Fields(json).text("ReportedAt"))));
         }
-        return new Saved(definition.service(), checks, saved.flag("Removed"));
+        return new Saved(
+                definition.service(),
+                checks,
+                saved.list("InConsul").stream().map(ConsulJson::readCheck).toList(),
+                saved.flag("Removed"));
     }
 
-    void save(ServiceDefinition definition, Collection<LocalCheck> checks, boolean isRemoved) throws IOException {
+    void save(ServiceDefinition definition, Collection<LocalCheck> checks, List<Check> inConsul, boolean isRemoved)
+            throws IOException {
         JsonArray states = new JsonArray();
         for (LocalCheck check : checks) {
             JsonObject state = ConsulJson.compact(check.state());
@@ -79,6 +87,7 @@ final class RegistrationFiles implements AutoCloseable {
             states.add(state);
         }
         JsonObject saved = ConsulJson.object("Definition", definition.toJson(), "States", states, "Removed", isRemoved);
+        saved.add("InConsul", ConsulJson.array(inConsul.stream().map(ConsulJson::compact)));
         SecretFiles.write(file(definition.service().id()), PeerRecords.ascii(saved.toString()));
     }
 
@@ -86,8 +95,26 @@ final class RegistrationFiles implements AutoCloseable {
         Files.deleteIfExists(file(serviceId));
     }
 
+    /** Returns true if the agent has run without Consul, whose registrations may therefore be out of date. */
+    boolean isAheadOfConsul() {
+        return Files.exists(directory.resolve(AHEAD_MARKER));
+    }
+
+    void markAheadOfConsul() throws IOException {
+        if (!isAheadOfConsul()) {
+            SecretFiles.write(directory.resolve(AHEAD_MARKER), "");
+        }
+    }
+
+    void markCopiedToConsul() throws IOException {
+        Files.deleteIfExists(directory.resolve(AHEAD_MARKER));
+    }
+
     private Path file(String serviceId) {
-        return directory.resolve("service-" + PeerRecords.hash(serviceId) + ".json");
+        return directory.resolve(
+                serviceId.equals(Registration.HOST_ID)
+                        ? "node.json"
+                        : "service-" + PeerRecords.hash(serviceId) + ".json");
     }
 
     @Override

@@ -1,14 +1,18 @@
 package io.omnirelay.cli.ops.consul;
 
+import com.google.gson.JsonObject;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ProbeResult;
+import io.omnirelay.cli.ops.consul.Instance.Check;
 import io.omnirelay.cli.ops.consul.Instance.Node;
 import io.omnirelay.cli.ops.consul.Instance.Service;
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import io.omnirelay.cli.output.FileErrors;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +24,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +51,8 @@ final class Registrations implements AutoCloseable {
     private final ScheduledExecutorService events = new ScheduledThreadPoolExecutor(
             1, Thread.ofVirtual().name("consul-checks").factory(), new ThreadPoolExecutor.DiscardPolicy());
 
+    private final Registration host;
+    private boolean started;
     private boolean stopping;
 
     Registrations(MeshKitClient client, Node node, RegistrationFiles files, Consumer<String> log) {
@@ -52,26 +60,58 @@ final class Registrations implements AutoCloseable {
         this.node = node;
         this.files = files;
         this.log = log;
+        Service description = ConsulJson.readService(new Fields(new JsonObject()), Registration.HOST_ID);
+        host = new Registration(node, description, new PeerPublisher(client, log), null);
+        byId.put(host.id(), host);
     }
 
     /** Resumes the saved registrations. Their checks keep their statuses, so that a restart causes no gap. */
-    synchronized void start() throws IOException {
+    synchronized void load(boolean isAttached) throws IOException {
         for (RegistrationFiles.Saved saved : files.load(log)) {
             Registration registration = describe(saved.service());
             for (LocalCheck check : saved.checks()) {
                 check.expire(Instant.now());
                 startCheck(registration, check);
             }
+            if (isAttached && !saved.inConsul().isEmpty()) {
+                registration.inConsul().update(saved.inConsul());
+                registration.inConsul().markStale();
+            }
             if (saved.isRemoved()) {
                 registration.remove();
             }
-            var unused = registration.publish(stopping);
+        }
+    }
+
+    /** Starts publishing. During a migration, Consul's results should have been read by now. */
+    synchronized void start() {
+        started = true;
+        for (Registration registration : byId.values()) {
+            logFailure(registration, () -> commit(registration));
         }
         var unused = events.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
+    /** Returns the instances as their callers see them. */
     synchronized List<Instance> instances() {
-        return active().map(Registration::instance).toList();
+        return active().filter(each -> each != host)
+                .map(Registration::effective)
+                .toList();
+    }
+
+    /** Returns the agent's own results. The first element is the host, with the checks of the node. */
+    synchronized List<Instance> ownResults() {
+        return active().sorted(Comparator.comparing(each -> each != host))
+                .map(Registration::instance)
+                .toList();
+    }
+
+    synchronized void follow(ConsulMirror.Snapshot snapshot) {
+        active().filter(each -> !each.wasWrittenAfter(snapshot)).forEach(each -> each.follow(snapshot));
+    }
+
+    synchronized void markConsulStale() {
+        active().forEach(each -> each.inConsul().markStale());
     }
 
     synchronized Optional<ServiceDefinition> definition(String serviceId) {
@@ -82,7 +122,7 @@ final class Registrations implements AutoCloseable {
      * Returns what the instance's definition would be after a registration. As in Consul, it keeps the checks that the
      * request does not mention, unless they are to be replaced.
      *
-     * @throws ApiException if the result would exceed a limit, or take the check of another instance
+     * @throws ApiException if the result would exceed a limit, or depend on another node
      */
     synchronized ServiceDefinition combine(ServiceDefinition request, boolean replacesChecks) {
         String id = request.service().id();
@@ -91,8 +131,9 @@ final class Registrations implements AutoCloseable {
             definition(id).ifPresent(old -> old.checks().forEach(check -> checks.put(check.id(), check)));
         }
         for (CheckDefinition check : request.checks()) {
-            if (ownerOf(check.id()).filter(owner -> owner != byId.get(id)).isPresent()) {
-                throw ApiException.invalid("The check id " + check.id() + " belongs to another service.");
+            CheckDefinition.Alias alias = check.alias();
+            if (alias != null && !alias.node().isEmpty() && !alias.node().equalsIgnoreCase(node.name())) {
+                throw ApiException.unsupported("The field AliasNode can only name this host.");
             }
             checks.put(check.id(), check);
         }
@@ -101,13 +142,15 @@ final class Registrations implements AutoCloseable {
                 || PeerRecords.ascii(combined.toJson().toString()).length() > DEFINITION_CHARS_MAX) {
             throw ApiException.invalid("A service can have at most " + CHECKS_MAX + " checks, and 64 KiB of JSON.");
         }
-        if (byId.size() >= SERVICES_MAX && !byId.containsKey(id)) {
+        if (byId.size() > SERVICES_MAX && !byId.containsKey(id)) {
             throw new ApiException(429, "This agent has its limit of " + SERVICES_MAX + " services. Deregister one.");
         }
         return combined;
     }
 
-    synchronized CompletableFuture<Peer> register(ServiceDefinition request, boolean replacesChecks) {
+    /** Registers an instance. During a migration, the snapshot is Consul's state after the same request. */
+    synchronized CompletableFuture<Peer> register(
+            ServiceDefinition request, boolean replacesChecks, Optional<ConsulMirror.Snapshot> snapshot) {
         ServiceDefinition combined = combine(request, replacesChecks);
         Map<String, LocalCheck> old = find(request.service().id())
                 .<Map<String, LocalCheck>>map(Registration::checks)
@@ -124,6 +167,7 @@ final class Registrations implements AutoCloseable {
         // Save first, so that a full disk leaves the registration as it was.
         save(combined, next.values(), false);
         Registration registration = describe(combined.service());
+        next.keySet().forEach(checkId -> takeOver(checkId, registration));
         List.copyOf(registration.checks().keySet()).stream()
                 .filter(id -> !next.containsKey(id))
                 .forEach(registration::removeCheck);
@@ -131,12 +175,31 @@ final class Registrations implements AutoCloseable {
                 .filter(check -> !registration.checks().containsValue(check))
                 .forEach(check -> startCheck(registration, check));
         log.accept(
-                request.service().id() + ": registered as " + request.service().name());
-        return registration.publish(stopping);
+                registration == host
+                        ? "registered a check of the node"
+                        : registration.id() + ": registered as "
+                                + request.service().name());
+        registration.markWritten();
+        if (snapshot.isEmpty()) {
+            return publish(registration);
+        }
+        follow(snapshot.get());
+        registration.follow(snapshot.get());
+        return commit(registration);
+    }
+
+    /** As in Consul, a check id belongs to the instance that has registered it last. */
+    private void takeOver(String checkId, Registration next) {
+        ownerOf(checkId).filter(owner -> owner != next).ifPresent(owner -> {
+            log.accept(owner.id() + ": has lost the check " + checkId + " to " + next.id()
+                    + "; give each check an id of its own");
+            owner.removeCheck(checkId);
+            logFailure(owner, () -> commit(owner));
+        });
     }
 
     synchronized Optional<CompletableFuture<Peer>> deregister(String serviceId) {
-        return find(serviceId).map(registration -> {
+        return find(serviceId).filter(each -> each != host).map(registration -> {
             registration.remove();
             log.accept(serviceId + ": deregistered");
             return commit(registration);
@@ -146,13 +209,8 @@ final class Registrations implements AutoCloseable {
     /** Starts maintenance, or ends it if the reason is null. Returns empty if there is no such instance. */
     synchronized Optional<CompletableFuture<Peer>> setMaintenance(String serviceId, @Nullable String reason) {
         return find(serviceId).map(registration -> {
-            String checkId = CheckDefinition.maintenanceId(serviceId);
-            if (reason == null) {
-                registration.removeCheck(checkId);
-            } else if (!registration.checks().containsKey(checkId)) {
-                CheckDefinition check = CheckDefinition.maintenance(serviceId, reason);
-                registration.putCheck(new LocalCheck(check, check.initial(), Instant.now()));
-            }
+            registration.markWritten();
+            registration.setMaintenance(reason);
             return commit(registration);
         });
     }
@@ -171,8 +229,9 @@ final class Registrations implements AutoCloseable {
             if (check.definition().ttl().isZero()) {
                 throw ApiException.invalid("The check " + checkId + " is not a TTL check.");
             }
+            registration.markWritten();
             check.report(status, output, Instant.now());
-            if (registration.isDue(check, Instant.now())) {
+            if (registration.isDue(Instant.now())) {
                 return commit(registration);
             }
             save(registration.definition(), registration.checks().values(), false);
@@ -202,7 +261,8 @@ final class Registrations implements AutoCloseable {
     private Registration describe(Service service) {
         Registration registration = byId.computeIfAbsent(
                 service.id(),
-                id -> new Registration(node, service, new PeerPublisher(client, line -> log.accept(id + ": " + line))));
+                id -> new Registration(
+                        node, service, new PeerPublisher(client, line -> log.accept(id + ": " + line)), host));
         registration.describe(service);
         return registration;
     }
@@ -224,41 +284,81 @@ final class Registrations implements AutoCloseable {
 
     /** Applies what time and probes have changed. */
     private void update(Registration registration, Instant now) {
+        if (!started) {
+            return;
+        }
         String id = registration.id();
         Collection<LocalCheck> checks = registration.checks().values();
-        checks.forEach(check -> check.expire(now));
-        try {
-            if (registration.canBeForgotten()) {
-                byId.remove(id);
-                registration.close();
-                files.delete(id);
-            } else if (checks.stream().anyMatch(check -> check.isCriticalForTooLong(now))) {
-                log.accept(id + ": a check has been critical for longer than DeregisterCriticalServiceAfter");
-                var unused = deregister(id);
-            } else if (checks.stream().anyMatch(check -> registration.isDue(check, now))) {
-                log.accept(id + ": "
-                        + registration
-                                .instance()
-                                .firstCritical()
-                                .map(check -> "check " + check.id() + " is critical: " + check.output())
-                                .orElse("no check is critical"));
-                var unused = commit(registration);
-            }
-        } catch (ApiException | IOException e) {
-            log.accept(id + ": " + e.getMessage());
+        for (LocalCheck check : checks) {
+            check.expire(now);
+            updateAlias(check, now);
         }
+        if (registration.canBeForgotten()) {
+            byId.remove(id);
+            registration.close();
+            try {
+                files.delete(id);
+            } catch (IOException e) {
+                log.accept(id + ": " + FileErrors.describe(e));
+            }
+        } else if (registration != host
+                && checks.stream().anyMatch(check -> check.isCriticalForTooLong(now))
+                && registration.effective().firstCritical().isPresent()) {
+            log.accept(id + ": a check has been critical for longer than DeregisterCriticalServiceAfter");
+            logFailure(registration, () -> deregister(id));
+        } else if (registration.isDue(now)) {
+            log.accept(id + ": "
+                    + registration
+                            .effective()
+                            .firstCritical()
+                            .map(check -> "check " + check.id() + " is critical: " + check.output())
+                            .orElse("no check is critical"));
+            logFailure(registration, () -> commit(registration));
+        }
+    }
+
+    private void updateAlias(LocalCheck check, Instant now) {
+        CheckDefinition.Alias alias = check.definition().alias();
+        if (alias != null) {
+            String id = alias.serviceId().isEmpty() ? host.id() : alias.serviceId();
+            Optional<String> status = find(id).map(target -> target.instance().status());
+            check.report(status.orElse(Instance.CRITICAL), id + " is " + status.orElse("not registered"), now);
+        }
+    }
+
+    /** Makes a change for which no client waits. */
+    private void logFailure(Registration registration, Supplier<?> change) {
+        try {
+            var unused = change.get();
+        } catch (ApiException e) {
+            log.accept(registration.id() + ": " + e.getMessage());
+        }
+    }
+
+    /** The checks of the node are published as part of every instance. */
+    private CompletableFuture<Peer> publish(Registration registration) {
+        return (registration == host ? active() : Stream.of(registration))
+                .map(each -> each.publish(stopping))
+                .reduce((first, second) -> first.thenCombine(
+                        second,
+                        BinaryOperator.maxBy(Comparator.comparingLong(
+                                (Peer peer) -> peer.getMeta().getModRevision()))))
+                .orElseThrow();
     }
 
     /** Publishes before it saves, so that a full disk cannot keep a failing instance in discovery. */
     private CompletableFuture<Peer> commit(Registration registration) {
-        CompletableFuture<Peer> published = registration.publish(stopping);
+        CompletableFuture<Peer> published = publish(registration);
         save(registration.definition(), registration.checks().values(), registration.isRemoved());
         return published;
     }
 
     private void save(ServiceDefinition definition, Collection<LocalCheck> checks, boolean isRemoved) {
         try {
-            files.save(definition, checks, isRemoved);
+            List<Check> inConsul = find(definition.service().id())
+                    .map(each -> each.inConsul().last())
+                    .orElse(List.of());
+            files.save(definition, checks, inConsul, isRemoved);
         } catch (IOException e) {
             throw new ApiException(500, "The agent cannot save the registration: " + FileErrors.describe(e));
         }

@@ -14,8 +14,13 @@ import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -48,6 +53,10 @@ final class RegistryCache implements AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration REFUSED_INTERVAL = Duration.ofSeconds(30);
 
+    /** Allows for one missed renewal, and for clocks that differ a little. */
+    private static final Duration ABANDONED_AFTER =
+            PeerPublisher.RENEWAL_INTERVAL.multipliedBy(2).plusSeconds(10);
+
     private final MeshKitClient client;
     private final CallSettings settings;
     private final Changes changes;
@@ -68,6 +77,7 @@ final class RegistryCache implements AutoCloseable {
     private volatile long lastGeneralChange;
 
     private volatile Runnable afterContact = () -> {};
+    private volatile @Nullable String refusal;
     private volatile boolean loaded;
     private volatile boolean reachable;
     private volatile long lastContactNanos = System.nanoTime();
@@ -89,6 +99,27 @@ final class RegistryCache implements AutoCloseable {
     /** Returns true if the copy has been complete once. Right after the start, it waits a moment for that. */
     boolean awaitLoaded() throws InterruptedException {
         return firstAttempt.await(CONTACT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS) && loaded;
+    }
+
+    boolean isAccepted() {
+        return refusal == null;
+    }
+
+    /** Fails if the registry has refused the credential. Unlike an outage, that does not end by itself. */
+    void requireAccepted() {
+        String reason = refusal;
+        if (reason != null) {
+            throw new ApiException(
+                    403,
+                    "The registry refuses this agent's credential: " + reason
+                            + ". Grant a new one with omnirelay mesh access grant.");
+        }
+    }
+
+    /** Returns the peers that may be instances on the host, the oldest first. */
+    Stream<Peer> peersOfHost(String node) {
+        return cache.withPrefix(node + ".").stream()
+                .sorted(Comparator.comparingLong(peer -> peer.getMeta().getCreateRevision()));
     }
 
     boolean isReachable() {
@@ -177,7 +208,7 @@ final class RegistryCache implements AutoCloseable {
     }
 
     private static int slot(String role) {
-        return Math.floorMod(role.hashCode(), ROLE_SLOTS);
+        return Math.floorMod(role.toLowerCase(Locale.ROOT).hashCode(), ROLE_SLOTS);
     }
 
     private void run() {
@@ -205,8 +236,12 @@ final class RegistryCache implements AutoCloseable {
     private void contact() throws InterruptedException {
         // The first connection of a busy host can take several seconds.
         CallSettings patient = settings.withDeadline(loaded ? CONTACT_INTERVAL : FIRST_CONTACT_TIMEOUT);
-        Set<String> roles = discoverableRoles(
-                client.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), patient));
+        WhoAmIResponse caller =
+                client.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), patient);
+        if (caller.getScopesCount() + caller.getRightsCount() == 0) {
+            throw RegistryException.of(ErrorCode.FORBIDDEN, "the credential has no rights", "");
+        }
+        Set<String> roles = discoverableRoles(caller);
         if (!roles.isEmpty()) {
             ListPeersRequest.Builder request =
                     ListPeersRequest.newBuilder().setRole(roles.iterator().next());
@@ -234,11 +269,24 @@ final class RegistryCache implements AutoCloseable {
         } else if (!reachable) {
             log.accept("the registry is reachable again");
         }
+        // After an outage, the other agents get until the next contact to renew their instances.
+        if (reachable || !loaded) {
+            removeAbandoned();
+        }
+        refusal = null;
         lastContactNanos = System.nanoTime();
         if (hasNewRights || !reachable) {
             loaded = true;
             reachable = true;
             changedEverything();
+        }
+    }
+
+    private void removeAbandoned() {
+        Set<String> roles = new HashSet<>();
+        cache.removeAbandoned(Instant.now().minus(ABANDONED_AFTER), roles);
+        if (!roles.isEmpty()) {
+            changed(roles);
         }
     }
 
@@ -279,6 +327,9 @@ final class RegistryCache implements AutoCloseable {
     }
 
     private void lostContact(RegistryException cause) {
+        if (cause.code() == ErrorCode.UNAUTHENTICATED || cause.code() == ErrorCode.FORBIDDEN) {
+            refusal = cause.detail().getMessage();
+        }
         if ((reachable || firstAttempt.getCount() > 0) && !thread.isInterrupted()) {
             log.accept("failed to read the registry, so answers may be stale; will retry: "
                     + cause.detail().getMessage());

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.ops.consul;
 
+import io.omnirelay.cli.ops.consul.http.ApiException;
+import io.omnirelay.cli.ops.consul.http.Request;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
@@ -32,8 +34,11 @@ final class RequestGuard {
             throw new ApiException(403, "An agent without a token must be called as localhost or by its IP address.");
         }
         for (String datacenter : request.values("dc")) {
-            if (!datacenter.isEmpty() && !datacenter.equalsIgnoreCase(settings.datacenter())) {
-                throw ApiException.invalid("This agent serves only the datacenter " + settings.datacenter() + ".");
+            // The endpoints of the agent itself ignore the datacenter.
+            if (!request.path().startsWith("/v1/agent/")
+                    && !datacenter.isEmpty()
+                    && !datacenter.equalsIgnoreCase(settings.datacenter())) {
+                throw ApiException.unsupported("This agent serves only the datacenter " + settings.datacenter() + ".");
             }
         }
         boolean isDefault = Stream.of(
@@ -43,7 +48,7 @@ final class RequestGuard {
                         request.header("x-consul-partition"))
                 .allMatch(name -> name.isEmpty() || name.equals("default"));
         if (!isDefault) {
-            throw ApiException.invalid("Consul's namespaces and partitions are not supported.");
+            throw ApiException.unsupported("Consul's namespaces and partitions are not supported.");
         }
     }
 

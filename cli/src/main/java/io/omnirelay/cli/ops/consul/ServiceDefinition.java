@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.omnirelay.cli.ops.consul.Instance.Service;
 import io.omnirelay.cli.ops.consul.Instance.Weights;
+import io.omnirelay.cli.ops.consul.http.ApiException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,12 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
         List<JsonElement> given = Stream.concat(Stream.of(fields.object("Check")), fields.list("Checks").stream())
                 .filter(check -> !Fields.isEmpty(check))
                 .toList();
+        // Even an empty object asks for a sidecar.
+        require(
+                !new Fields(fields.object("Connect")).has("SidecarService"),
+                "The sidecars of Connect are not supported.");
+        fields.allowOnly("default", "Namespace", "Partition");
+        fields.ignore("Token");
         fields.refuseOthers();
         List<CheckDefinition> checks = new ArrayList<>();
         for (JsonElement check : given) {
@@ -45,6 +52,9 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
         require(
                 !List.of("0.0.0.0", "::", "[::]").contains(service.address()),
                 "The Address cannot be a wildcard. Omit it to use the address of this host.");
+        for (String field : List.of("Kind", "Proxy", "Connect", "Ports")) {
+            require(!service.extras().has(field), "The field " + field + " is not supported.");
+        }
         Weights weights = service.weights();
         require(
                 weights.passing() >= 1 && Math.max(weights.passing(), weights.warning()) <= UINT16_MAX,
@@ -86,20 +96,20 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
         json.add(
                 "Checks",
                 ConsulJson.array(checks.stream()
-                        .filter(check -> !check.initial().type().equals(CheckDefinition.MAINTENANCE))
+                        .filter(check -> !check.initial().isMaintenance())
                         .map(ServiceDefinition::withIdAndName)));
         return json;
     }
 
     private static JsonObject withIdAndName(CheckDefinition check) {
         JsonObject json = check.source().deepCopy();
-        json.keySet().removeIf(name -> name.matches("(?i)(check_?)?id|name"));
+        json.keySet().removeIf(name -> name.matches("(?i)(check_?)?id|name|token|service_?id|namespace|partition"));
         json.addProperty("CheckID", check.id());
         json.addProperty("Name", check.initial().name());
         return json;
     }
 
-    /** Returns the peer's transport. Consul has no such field, but a check of the service's own port reveals it. */
+    /** Guesses the peer's transport from a check of the service's own port, because Consul has no such field. */
     String transport() {
         Pattern ownPort = Pattern.compile("(?s)(https?|grpc)s?://[^/?]*:" + service.port() + "([/?].*)?");
         return checks.stream()

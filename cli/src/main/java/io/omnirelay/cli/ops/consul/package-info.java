@@ -4,7 +4,10 @@
  *
  * <p>A write goes from {@code AgentRoutes} to {@code Registrations}, which runs the checks and stores each instance as
  * a peer. A read goes from {@code CatalogRoutes} to {@code Catalog}, which combines the registry's peers with the
- * catalog of the old Consul agent during a migration.
+ * catalog of the old Consul agent during a migration. {@code ConsulZone} answers DNS queries from the same catalog.
+ *
+ * <p>While a host's old Consul agent is attached, that agent decides which of the host's instances are healthy.
+ * {@code ConsulMirror} copies its results, and {@code Readiness} reports what would change without them.
  */
 @NullMarked
 package io.omnirelay.cli.ops.consul;

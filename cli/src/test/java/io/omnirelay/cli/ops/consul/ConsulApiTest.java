@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonPrimitive;
+import com.google.protobuf.ByteString;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.EmbeddedNode;
@@ -18,6 +19,8 @@ import io.omnirelay.cli.ops.consul.Instance.Check;
 import io.omnirelay.cli.ops.consul.Instance.Node;
 import io.omnirelay.cli.ops.consul.Instance.Service;
 import io.omnirelay.cli.ops.consul.Instance.Weights;
+import io.omnirelay.cli.ops.consul.http.Reply;
+import io.omnirelay.cli.ops.consul.http.Request;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +34,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +48,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
 
 /** The Consul API over HTTP, against a real node, with the credential of a service. */
 @Timeout(120)
@@ -59,19 +70,23 @@ class ConsulApiTest {
     private static Agent agent;
 
     /** An agent's Consul API on a free port. */
-    record Agent(ConsulApi api, int port) implements AutoCloseable {
+    record Agent(ConsulApi api, int port, int dnsPort, List<String> log) implements AutoCloseable {
         static Agent start(MeshKitClient client, String name, String token) throws IOException {
             return start(client, name, token, state);
         }
 
         static Agent start(MeshKitClient client, String name, String token, Path directory) throws IOException {
+            int dnsPort = TestPorts.base(1);
+            var dns = new ConsulSettings.Dns(
+                    new InetSocketAddress("127.0.0.1", dnsPort), "consul", /* onlyPassing= */ false);
+            List<String> log = new CopyOnWriteArrayList<>();
             InetSocketAddress address;
             try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 address = new InetSocketAddress(free.getInetAddress(), free.getLocalPort());
             }
             ConsulSettings settings = new ConsulSettings(
-                    address, token, "dc1", name, "10.0.0.1", Map.of(), directory.resolve(name), null, "");
-            return new Agent(ConsulApi.start(client, settings, _ -> {}), address.getPort());
+                    address, token, "dc1", name, "10.0.0.1", Map.of(), directory.resolve(name), null, "", dns);
+            return new Agent(ConsulApi.start(client, settings, log::add), address.getPort(), dnsPort, log);
         }
 
         CompletableFuture<HttpResponse<String>> send(String method, String path, String body, String... headers) {
@@ -89,6 +104,15 @@ class ConsulApiTest {
         void put(String path, String body) {
             HttpResponse<String> response = send("PUT", path, body).join();
             assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        }
+
+        List<String> lookUp(String name, int type) throws IOException {
+            Message query = Message.newQuery(
+                    org.xbill.DNS.Record.newRecord(Name.fromString(name + ".consul."), type, DClass.IN));
+            return new SimpleResolver(new InetSocketAddress("127.0.0.1", dnsPort))
+                    .send(query).getSection(Section.ANSWER).stream()
+                            .map(answer -> answer.rdataToString())
+                            .toList();
         }
 
         List<Instance> health(String query) {
@@ -111,7 +135,8 @@ class ConsulApiTest {
         admin.ok("quorum", "init", "--data", "" + quorum, "--host", "127.0.0.1", "--base-port", "" + TestPorts.base(1));
         node = new EmbeddedNode(quorum.resolve("node-1/server.yaml"));
         Await.until(node::isReady);
-        String grant = "mesh access grant host --as=service --role=a,b,c,d,e,f,g,h,i --calls=native --context-out";
+        String grant =
+                "mesh access grant host --as=service --role=a,b,c,d,e,f,g,h,i,j,k,Mixed --calls=native --context-out";
         // It is refused until the new quorum has raised its feature level.
         Await.until(() -> admin.run(Stream.concat(Stream.of(grant.split(" ")), Stream.of("" + state.resolve("host")))
                                 .toArray(String[]::new))
@@ -244,6 +269,62 @@ class ConsulApiTest {
     }
 
     @Test
+    void dns_hasTheInstancesAndWeightsOfTheHttpApi() throws IOException {
+        agent.put(
+                REGISTER + "?wait=5s&stale",
+                "{'Name':'Mixed','ID':'m1','Port':81,'Tags':['v1.2'],'Namespace':'default'}");
+        agent.put(
+                REGISTER,
+                "{'Name':'Mixed','ID':'m2','Address':'10.0.0.2','Weights':{'Passing':7,'Warning':2},"
+                        + "'Check':{'TTL':'1h','Status':'warning'}}");
+        agent.put(REGISTER, "{'Name':'Mixed','ID':'m3','Address':'http://a.test/','Port':80,'Check':{'TTL':'1h'}}");
+        agent.put(REGISTER, "{'Name':'Mixed','ID':'m4','Address':'h1.node.consul','Tags':['named']}");
+
+        assertThat(agent.lookUp("mixed.service", Type.A)).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
+        assertThat(agent.lookUp("v1.2.mixed.service.dc1", Type.A)).containsExactly("10.0.0.1");
+        assertThat(agent.lookUp("named.mixed.service", Type.A)).containsExactly("h1.node.consul.", "10.0.0.1");
+        assertThat(agent.lookUp("_mixed._tcp", Type.SRV))
+                .containsExactlyInAnyOrder(
+                        "1 1 81 h1.node.dc1.consul.", "1 2 0 0a000002.addr.dc1.consul.", "1 1 0 h1.node.consul.");
+        assertThat(agent.lookUp("mixed.service.dc2", Type.A)).isEmpty();
+    }
+
+    @Test
+    void checksOfTheNodeAndAliases_takeInstancesOut_alsoAfterARestart() throws IOException {
+        try (Agent host = Agent.start(client, "h5", "")) {
+            host.put(REGISTER, "{'Name':'j'}");
+            host.put(REGISTER, "{'Name':'j','ID':'alias','Check':{'AliasService':'j'}}");
+            Await.until(() -> host.health("j?passing").size() == 2);
+            host.put("agent/service/maintenance/j?enable=true", "");
+            Await.until(() -> host.health("j?passing").isEmpty());
+            host.put("agent/check/register", "{'Name':'disk','TTL':'1h'}");
+            host.put("agent/service/maintenance/j?enable=false", "");
+        }
+        try (Agent host = Agent.start(client, "h5", "")) {
+            assertThat(host.get("agent/health/service/id/j").statusCode()).isEqualTo(503);
+            host.put("agent/check/pass/disk", "");
+            Await.until(() -> host.health("j?passing").size() == 2);
+            host.put("agent/maintenance?enable=true", "");
+            Await.until(() -> host.health("j?passing").isEmpty());
+        }
+    }
+
+    @Test
+    void criticalInstance_goesOnceItsAgentStopsRenewingIt() {
+        agent.put(REGISTER, "{'Name':'k','Check':{'TTL':'1h'}}");
+        Await.until(() -> agent.health("k").size() == 1);
+        Peer peer = operator.peers().get("h1.k");
+        Instant renewed = PeerRecords.renewedAt(peer).orElseThrow();
+        PeerCache cache = new PeerCache(1 << 20, _ -> {});
+        cache.put("k", peer, new HashSet<>());
+
+        cache.removeAbandoned(renewed, new HashSet<>());
+        assertThat(cache.roles("k")).containsExactly("k");
+        cache.removeAbandoned(renewed.plusSeconds(1), new HashSet<>());
+        assertThat(cache.roles("k")).isEmpty();
+    }
+
+    @Test
     void nearAgent_listsTheOwnHostFirst() throws IOException {
         try (Agent other = Agent.start(client, "h4", "")) {
             agent.put(REGISTER, "{'Name':'h'}");
@@ -279,7 +360,7 @@ class ConsulApiTest {
 
     @Test
     void answerThatWouldFillTheHeap_isRefused() {
-        Request request = new Request("GET", "/", Map.of(), Map.of(), "", () -> true);
+        Request request = new Request("GET", "/", "/", Map.of(), Map.of(), ByteString.EMPTY, () -> true);
         JsonPrimitive element = new JsonPrimitive("x".repeat(60_000));
 
         assertThatThrownBy(() ->
@@ -316,7 +397,7 @@ class ConsulApiTest {
             501 | not supported | GET | kv/a                             | ""
             501 | not supported | PUT | session/create                   | ""
             400 | filter        | GET | health/service/a?filter=x        | ""
-            400 | near          | GET | catalog/service/a?near=h2        | ""
+            400 | peer          | GET | catalog/service/a?peer=h2        | ""
             400 | datacenter    | GET | catalog/services?dc=other        | ""
             400 | duration      | GET | catalog/services?wait=3          | ""
             405 | PUT           | GET | agent/service/deregister/a       | ""
@@ -326,6 +407,8 @@ class ConsulApiTest {
             400 | Interval      | PUT | agent/service/register           | {'Name':'g','Check':{'TCP':'localhost:1'}}
             400 | Kind          | PUT | agent/service/register           | {'Name':'g','Kind':'connect-proxy'}
             400 | Port          | PUT | agent/service/register           | {'Name':'g','Port':'80'}
+            400 | Connect       | PUT | agent/service/register           | {'Name':'g','Connect':{'SidecarService':{}}}
+            400 | Namespace     | PUT | agent/service/register           | {'Name':'g','Namespace':'team'}
             400 | valid JSON    | PUT | agent/service/register           | {'Name':
             """)
     void badRequest_getsItsReason(int status, String reason, String method, String path, String body) {
@@ -334,6 +417,7 @@ class ConsulApiTest {
         assertThat(response.body()).contains(reason);
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(agent.health("g")).isEmpty();
+        assertThat(agent.log()).anyMatch(line -> line.contains(response.body()));
     }
 
     @Test

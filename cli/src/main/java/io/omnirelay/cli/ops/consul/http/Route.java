@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.consul;
+package io.omnirelay.cli.ops.consul.http;
 
 import java.util.List;
 
@@ -8,19 +8,19 @@ import java.util.List;
  * @param path the whole path, or a prefix that ends with a slash and is followed by a name
  * @param parameters the query parameters that it accepts, besides those that every endpoint does
  */
-record Route(String method, String path, List<String> parameters, Handler handler) {
+public record Route(String method, String path, List<String> parameters, Handler handler) {
     /** Answers a request. The name is the rest of the path after a prefix. */
-    interface Handler {
+    public interface Handler {
         Reply handle(Request request, String name) throws InterruptedException;
     }
 
-    boolean matches(Request request) {
+    public boolean matches(Request request) {
         return path.endsWith("/")
                 ? request.path().startsWith(path)
                 : request.path().equals(path);
     }
 
-    Reply answer(Request request) throws InterruptedException {
+    public Reply answer(Request request) throws InterruptedException {
         request.require(method, parameters);
         String name = request.path().substring(path.length());
         if (path.endsWith("/") && name.isEmpty()) {

@@ -1,13 +1,16 @@
-package io.omnirelay.cli.ops.consul;
+package io.omnirelay.cli.ops.consul.http;
 
+import com.google.protobuf.ByteString;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -17,6 +20,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -25,6 +29,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -34,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,9 +49,11 @@ import java.util.function.Function;
  * The HTTP/1.1 server of the Consul API, which answers each request on a virtual thread. It uses Netty, because the
  * JDK's server does not notice when the client of a blocking query has gone, and changes the case of header names.
  */
-final class HttpListener implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = BlockingQueries.OPEN_MAX + 256;
-    private static final int BODY_BYTES_MAX = 64 * 1024;
+public final class HttpListener implements AutoCloseable {
+    /** Has room for the largest value of Consul's key-value store, also in a transaction. */
+    private static final int LARGE_BODY_BYTES_MAX = 1 << 20;
+
+    private static final int LARGE_BODIES_MAX = 32;
     private static final long IDLE_SECONDS = 120;
     private static final long CLOSE_SECONDS = 3;
 
@@ -58,11 +66,15 @@ final class HttpListener implements AutoCloseable {
     private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong unsentBytes = new AtomicLong();
+    private final Semaphore largeBodies = new Semaphore(LARGE_BODIES_MAX);
+    private final int connectionsMax;
     private final Channel server;
 
     /** Binds the address. Connections wait until {@link #start}. */
-    HttpListener(InetSocketAddress address, Function<Request, Reply> handler) throws IOException {
+    public HttpListener(InetSocketAddress address, int connectionsMax, Function<Request, Reply> handler)
+            throws IOException {
         this.handler = handler;
+        this.connectionsMax = connectionsMax;
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channelFactory((ChannelFactory<ServerChannel>) NioServerSocketChannel::new)
@@ -74,7 +86,8 @@ final class HttpListener implements AutoCloseable {
                                 .addLast(
                                         new IdleStateHandler(0, IDLE_SECONDS, 0, TimeUnit.SECONDS),
                                         new HttpServerCodec(),
-                                        new HttpObjectAggregator(BODY_BYTES_MAX),
+                                        new LargeBodyLimit(),
+                                        new HttpObjectAggregator(LARGE_BODY_BYTES_MAX),
                                         new Connection());
                     }
                 })
@@ -87,7 +100,7 @@ final class HttpListener implements AutoCloseable {
         server = bound.channel();
     }
 
-    void start() {
+    public void start() {
         server.config().setAutoRead(true);
     }
 
@@ -103,10 +116,11 @@ final class HttpListener implements AutoCloseable {
         QueryStringDecoder uri = new QueryStringDecoder(target, StandardCharsets.UTF_8, true, Integer.MAX_VALUE, true);
         return new Request(
                 message.method().name(),
+                message.uri(),
                 uri.path(),
                 uri.parameters(),
                 headers,
-                message.content().toString(StandardCharsets.UTF_8),
+                ByteString.copyFrom(message.content().nioBuffer()),
                 channel::isActive);
     }
 
@@ -125,6 +139,46 @@ final class HttpListener implements AutoCloseable {
         var unused = loop.shutdownGracefully(50, 1_000, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 
+    /** Closes a connection whose request is large, if too many such requests have not been answered yet. */
+    private final class LargeBodyLimit extends ChannelDuplexHandler {
+        private long bytes;
+        private boolean hasPermit;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object part) {
+            bytes += part instanceof HttpContent content ? content.content().readableBytes() : 0;
+            if (bytes > Request.BODY_BYTES_MAX && !hasPermit) {
+                hasPermit = context.channel().isActive() && largeBodies.tryAcquire();
+                if (!hasPermit) {
+                    ReferenceCountUtil.release(part);
+                    var unused = context.close();
+                    return;
+                }
+            }
+            context.fireChannelRead(part);
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object response, ChannelPromise promise) {
+            release();
+            var unused = context.write(response, promise);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            release();
+            context.fireChannelInactive();
+        }
+
+        private void release() {
+            if (hasPermit) {
+                largeBodies.release();
+            }
+            hasPermit = false;
+            bytes = 0;
+        }
+    }
+
     /** One client's connection, which has at most one open request. Only Netty's thread uses its fields. */
     private final class Connection extends SimpleChannelInboundHandler<FullHttpRequest> {
         private boolean answering;
@@ -135,7 +189,7 @@ final class HttpListener implements AutoCloseable {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            if (connections.incrementAndGet() > CONNECTIONS_MAX) {
+            if (connections.incrementAndGet() > connectionsMax) {
                 answering = true;
                 send(context, Reply.text(429, "This agent has too many connections. Retry later."), false);
             }
@@ -166,10 +220,11 @@ final class HttpListener implements AutoCloseable {
         }
 
         private void send(ChannelHandlerContext context, Reply given, boolean keepAlive) {
-            Reply reply = unsentBytes.get() > UNSENT_BYTES_MAX && given.body().length() > BODY_BYTES_MAX
+            Reply reply = unsentBytes.get() > UNSENT_BYTES_MAX
+                            && given.content().size() > Request.BODY_BYTES_MAX
                     ? Reply.text(429, "This agent has too many responses that clients have not read. Retry later.")
                     : given;
-            byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
+            byte[] body = reply.content().toByteArray();
             FullHttpResponse response = new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), Unpooled.wrappedBuffer(body));
             reply.headers().forEach(response.headers()::set);
