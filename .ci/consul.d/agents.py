@@ -4,11 +4,13 @@ import collections
 import http.client
 import json
 import os
+import random
 import subprocess
 import sys
 import time
 
 WORK, FIRST_PORT = sys.argv[1], int(sys.argv[2])
+SEED = int(os.environ.get('CONSUL_SEED') or random.randrange(1 << 30))
 Response = collections.namedtuple('Response', 'status headers body')
 
 
@@ -70,9 +72,9 @@ def start_meshkit(node, port, *options, connected=True):
     return process
 
 
-def start_consul(node, port, gossip_port, *options):
+def start_consul(node, port, gossip_port, *options, dns=-1):
     """Consul also listens on the port after the one for gossip."""
-    ports = f'http = {port}, serf_lan = {gossip_port}, server = {gossip_port + 1}, serf_wan = -1, dns = -1, grpc = -1'
+    ports = f'http = {port}, serf_lan = {gossip_port}, server = {gossip_port + 1}, serf_wan = -1, dns = {dns}, grpc = -1'
     process = start('consul-' + node, 'consul', 'agent', '-node', node, '-bind', '127.0.0.1', '-client', '127.0.0.1',
                     '-hcl', f'disable_update_check = true check_update_interval = "0s" ports {{ {ports} }}', *options)
     eventually(f'Consul on {node} has a leader', lambda: call(port, 'GET', f'/v1/catalog/node/{node}').status == 200

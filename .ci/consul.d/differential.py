@@ -3,12 +3,11 @@
 normalize(), STATUSES and keep_name_and_tags() hold every difference that is allowed. docs/guides/consul.md lists the same ones.
 """
 import json
-import os
 import random
 import time
 from urllib.parse import quote
 
-from agents import FIRST_PORT, call, put, start_consul, start_meshkit, stop
+from agents import FIRST_PORT, SEED, call, put, start_consul, start_meshkit, stop
 
 SEQUENCES, WRITES = 8, 40
 OURS, CONSUL = FIRST_PORT, FIRST_PORT + 1
@@ -84,6 +83,15 @@ def write(rng):
     ])
 
 
+def expression(rng, prefix, *others):
+    """Returns a filter on the fields of a service, whose names have the prefix."""
+    forms = ['@Port == 80', '@Port != 8080', 'v1 in @Tags', '"Primary" not in @Tags', '@Tags is empty', '@Meta is not empty', 'note in @Meta',
+             '@Meta.version == 1.10', '@Meta["empty"] != ""', '@ID matches `^a.\\d`', '@Meta.version not matches "^1"', '@Address contains "0"',
+             '@Weights.Passing == 1', '@EnableTagOverride == true', '@Kind == ""', *others]
+    shape = rng.choice(['{}', 'not {}', '{} and {}', '{} or {} and not {}', '({} or {}) and {}'])
+    return quote(shape.format(*rng.sample(forms, 3)).replace('@', prefix))
+
+
 def reads(rng):
     name, tag = rng.choice(NAMES), quote(rng.choice(TAGS + ['primary']))
     return ['/v1/' + path for path in [
@@ -92,6 +100,9 @@ def reads(rng):
         f'health/service/{name}?tag=v1&tag={tag}&passing=false', f'health/service/{name}?node-meta=rack:{rng.randint(1, 2)}',
         'catalog/service/' + name, f'catalog/service/{name}?tag={tag}', 'health/checks/' + name,
         'health/state/' + rng.choice(['critical', 'warning']),
+        f'health/service/{name}?filter=' + expression(rng, 'Service.', 'Checks.Status != passing', 'Node.Meta.rack == "1"'),
+        f'catalog/service/{name}?filter=' + expression(rng, 'Service', 'rack in NodeMeta'), 'agent/services?filter=' + expression(rng, ''),
+        'agent/checks?filter=Status!=passing', 'health/service/' + name.upper(), 'catalog/nodes', 'catalog/node/same?filter=Service!=consul',
     ]]
 
 
@@ -127,14 +138,13 @@ def run(rng):
             compare(path, history)
 
 
-seed = int(os.environ.get('CONSUL_SEED') or random.randrange(1 << 30))
-print('seed', seed, flush=True)
+print('seed', SEED, flush=True)
 consul = start_consul('same', CONSUL, FIRST_PORT + 2, '-dev', '-log-level', 'warn', '-node-meta', 'rack:1')
 agent = start_meshkit('same', OURS, '--consul-node-meta', 'rack=1')
 failed = 0
 for sequence in range(SEQUENCES):
     try:
-        run(random.Random(seed + sequence))
+        run(random.Random(SEED + sequence))
     except AssertionError as difference:
         failed += 1
         print(f'not ok - sequence {sequence}: {difference}', flush=True)

@@ -111,14 +111,14 @@ for host in hosts:
 
 hosts[0].move()
 hosts[1].move()
-assert only_in_consul(hosts[0]) == ['host-3/host-3']
+eventually('only the hosts that have not moved need Consul', lambda: only_in_consul(hosts[0]) == ['host-3/host-3'])
 put(hosts[0].api, 'service/maintenance/host-1?enable=true')
 eventually("maintenance on a moved host reaches Consul's clients", lambda: len(hosts[2].targets) == 2)
 put(hosts[0].api, 'service/maintenance/host-1?enable=false')
 hosts[0].move_back()
 hosts[0].move()
 hosts[2].move()
-assert only_in_consul(hosts[0]) == []
+eventually('only the hosts that have not moved need Consul', lambda: only_in_consul(hosts[0]) == [])
 
 for host in hosts:
     stop(host.meshkit)
