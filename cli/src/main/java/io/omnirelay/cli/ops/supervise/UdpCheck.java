@@ -8,7 +8,7 @@ import java.net.DatagramSocket;
 import java.net.PortUnreachableException;
 import java.net.SocketTimeoutException;
 
-/** A health check that sends an empty datagram, and passes unless the host reports that the port is closed. */
+/** A health check that sends a line feed, and passes unless the host reports that the port is closed. */
 final class UdpCheck implements Probe {
     private final CheckTarget target;
 
@@ -22,7 +22,8 @@ final class UdpCheck implements Probe {
             socket.connect(target.addresses().getFirst(), target.port());
             // Silence is a success, so the wait must end before the check times out.
             socket.setSoTimeout((int) Math.max(1, target.timeout().toMillis() / 2));
-            socket.send(new DatagramPacket(new byte[0], 0));
+            // Consul sends an empty datagram, but with one, the JDK's socket does not notice a closed port.
+            socket.send(new DatagramPacket(new byte[] {'\n'}, 1));
             socket.receive(new DatagramPacket(new byte[1], 1));
             return Outcome.of(true, "answered");
         } catch (SocketTimeoutException e) {

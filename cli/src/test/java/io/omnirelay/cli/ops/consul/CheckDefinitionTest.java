@@ -48,7 +48,8 @@ class CheckDefinitionTest {
     }
 
     private static LocalCheck check(String fields) {
-        String json = ("{'Interval':'48h'," + fields + "}")
+        String timeout = fields.contains("Timeout") ? "" : ",'Timeout':'1m'";
+String json = ("{'Interval':'48h'," + fields + timeout + "}")
                 .replace('\'', '"')
                 .replace("PORT", "" + web.getAddress().getPort());
         CheckDefinition definition = CheckDefinition.parse(Fields.parse(json), "id", "name");
@@ -66,6 +67,7 @@ class CheckDefinitionTest {
             passing  | 'HTTP':'http://a:b@localhost:PORT/302?private'
             critical | 'HTTP':'http://a:b@localhost:PORT/302?//127.0.0.1:PORT/private'
             passing  | 'TCP':':PORT','SuccessBeforePassing':3,'TLSServerName':'unused'
+            critical | 'UDP':':PORT'
             critical | 'H2PING':':PORT','H2PingUseTLS':false,'Timeout':'200ms'
             """)
     void firstResult(String status, String fields) {

@@ -325,6 +325,22 @@ class ConsulApiTest {
     }
 
     @Test
+    void revokedCredential_failsReadsAndWrites() throws IOException {
+        Path context = state.resolve("revoked");
+        admin.ok("mesh", "access", "grant", "revoked", "--as=service", "--role=g", "--context-out", "" + context);
+        try (MeshKitClient revoked = MeshKitClient.open(ClientContext.load(context.resolve("client.yaml")));
+                Agent host = Agent.start(revoked, "h6", "")) {
+            Await.until(() -> host.get("catalog/services").statusCode() == 200);
+            admin.ok("mesh", "access", "end", "revoked", "--yes");
+
+            Await.until(() -> host.get("catalog/services").statusCode() == 403);
+            HttpResponse<String> response =
+                    host.send("PUT", REGISTER, "{'Name':'g'}").join();
+            assertThat(response.statusCode()).isEqualTo(403);
+        }
+    }
+
+    @Test
     void nearAgent_listsTheOwnHostFirst() throws IOException {
         try (Agent other = Agent.start(client, "h4", "")) {
             agent.put(REGISTER, "{'Name':'h'}");

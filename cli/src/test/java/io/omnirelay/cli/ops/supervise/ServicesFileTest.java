@@ -85,7 +85,7 @@ class ServicesFileTest {
             services: [{id: a, role: r, checks: ["tcp://localhost"]}]    | must be host:port
             services: [{id: a, role: r, checks: ["grpc://localhost"]}]   | HOST:PORT
             services: [{id: a, role: r, checks: ["command:"]}]           | params.command is missing
-            services: [{id: a, role: r, checks: [{kind: ping}]}]         | command, grpc, http, tcp
+            services: [{id: a, role: r, checks: [{kind: ping}]}]         | command, grpc, h2ping, http
             services: [{id: a, role: r, checks: [{headers: [a]}]}]       | must map names to texts
             services: [{id: a, role: r, checks: [{headers: {a b: c}}]}]  | a header must have the form
             """)
