@@ -209,11 +209,12 @@ def check_passing_on(host):
     host.command('lock', 'job', 'true')
     assert call(host.api, 'POST', '/v1/query', {'Name': 'servers', 'Service': {'Service': 'consul'}}).status == 200
     assert dig(host.dns, 'servers.query.consul')
-    put(host.api, 'service/register', {'Name': 'no-role'})
+    put(host.api, 'service/register', {'Name': 'shop', 'ID': 'refused', 'Check': {'AliasNode': 'server'}})
+    eventually('the readiness check names what only Consul took', lambda: f'{host.name}/refused' in host.readiness()['Instances'])
     report = host.readiness('')
-    assert f'{host.name}/no-role' in report['Instances'] and not report['Ready'] and not report['Settings'], report
+    assert not report['Ready'] and not report['Settings'], report
     assert {'GET /v1/agent/members', 'PUT /v1/kv/app', 'DNS servers.query.consul.'} <= {each['Request'] for each in report['PassedOn']}, report
-    put(host.api, 'service/deregister/no-role')
+    put(host.api, 'service/deregister/refused')
 
 
 def listed_nodes():

@@ -49,7 +49,7 @@ class CheckDefinitionTest {
 
     private static LocalCheck check(String fields) {
         String timeout = fields.contains("Timeout") ? "" : ",'Timeout':'1m'";
-String json = ("{'Interval':'48h'," + fields + timeout + "}")
+        String json = ("{'Interval':'48h'," + fields + timeout + "}")
                 .replace('\'', '"')
                 .replace("PORT", "" + web.getAddress().getPort());
         CheckDefinition definition = CheckDefinition.parse(Fields.parse(json), "id", "name");
