@@ -268,7 +268,7 @@ public final class DataDirectory implements AutoCloseable {
         if (!identity.clusterId().equals(clusterId)) {
             throw new StartupException(
                     directory + " belongs to cluster " + identity.clusterId() + ", not to " + clusterId,
-                    "name the data directory of a member of this quorum");
+                    "specify a member of this quorum with --from, or the other quorum's directory with --data");
         }
         return identity.phase() == Identity.Phase.READY
                 ? Optional.empty()

@@ -115,8 +115,10 @@ public final class LogFiles {
                     newestEntries != null && files.getLast().isOpen()
                             ? files.getLast().path()
                             : directory,
-                    "the Raft log is intact only up to entry " + intactIndex + ", but this member had committed entry "
-                            + committedIndex);
+                    (intactIndex < 0
+                                    ? "the Raft log is missing or unreadable"
+                                    : "the Raft log is intact only up to entry " + intactIndex)
+                            + ", but this member had committed entry " + committedIndex);
         }
         if (newestEntries == null) {
             return;

@@ -5,7 +5,6 @@ import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.AppliedParts;
 import io.meshkit.raft.AppliedRow;
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RaftTls;
@@ -96,7 +95,7 @@ public final class OfflineReplica implements AutoCloseable {
         try {
             replica = copyOfStore(survivorConfig, state, opener, store);
         } catch (StartupException damage) {
-            if (!LostData.hasCompleteLog(survivorConfig)) {
+            if (LogFiles.readIntactEntries(LogFiles.directory(survivorConfig), AppliedRow.NONE, entry -> {}) < 0) {
                 throw damage;
             }
             DurableFiles.deleteTree(store);

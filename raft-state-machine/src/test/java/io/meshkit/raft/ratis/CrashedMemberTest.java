@@ -97,6 +97,10 @@ class CrashedMemberTest {
             assertThat(LostData.hasCompleteLog(config)).isTrue();
             DurableFiles.deleteTree(config.storeDirectory());
             assertThat(recoveryWarnings(config)).singleElement().asString().contains("rebuilt from the Raft log");
+            Files.move(newest, found);
+            assertThat(String.join(" ", recoveryWarnings(config)))
+                    .contains("rebuilt from the Raft log", "had reached entry");
+            Files.move(found, newest);
             quorum.startAll();
             assertThat(quorum.read(quorum.leader(), "before")).isEqualTo(1);
             assertThat(quorum.read(quorum.leader(), "acknowledged")).isEqualTo(1);

@@ -69,7 +69,8 @@ public record RepairAdvice(ReplicaConfig config, LongSupplier storeFreeBytesMin)
     String withoutOtherMembers() {
         return Files.isDirectory(config.storeDirectory())
                 ? "put back any missing file, for example from lost+found, and start the node. Otherwise recover from its own"
-                        + " data directory, unless a backup has a higher revision: omnirelay quorum recover --from "
+                        + " data directory, unless a backup has a higher revision: omnirelay quorum recover"
+                        + " --data QUORUM_DIRECTORY --from "
                         + config.directory() + " --dry-run"
                 : "mount or restore its data directory, or else " + FROM_BACKUP;
     }

@@ -169,7 +169,10 @@ public final class Regions implements ApplyListener {
                     + " mesh clusters promote REGION --force";
         }
         return waiting + "it has copied the primary's records and revocations"
-                + (problem.isEmpty() ? "" : "; " + problem);
+                + (problem.isEmpty()
+                        ? ""
+                        : "; " + problem
+                                + ". If all other regions are lost for good, run: omnirelay mesh replication leave");
     }
 
     private String describeProblem(String localRegion) {
