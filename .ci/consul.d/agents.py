@@ -58,7 +58,15 @@ def start(name, *command):
 
 def stop(process):
     process.terminate()
-    process.wait(60)
+    try:
+        process.wait(60)
+    except subprocess.TimeoutExpired:
+        # Consul 1.7 sometimes keeps running after SIGTERM. Our own agent must not.
+        if process.args[0] != 'consul':
+            raise
+        print('killing a Consul agent that has not stopped', flush=True)
+        process.kill()
+        process.wait()
 
 
 def omnirelay(*arguments):

@@ -242,6 +242,14 @@ for host in hosts:
     check(f'{host.name} has moved its checks')
 check_passing_on(first)
 
+first.put_both('service/register', {'Name': 'shop', 'ID': 'retired', 'Port': 9})
+for api in (first.old_api, first.twin_api):
+    put(api, 'service/deregister/retired')
+first.start_meshkit('--consul-old-agent', f'127.0.0.1:{first.old_api}')
+assert 'retired' not in call(first.old_api, 'GET', '/v1/agent/services').body
+compare('an instance was removed from Consul alone, and the agent has restarted')
+call(first.api, 'PUT', '/v1/agent/service/deregister/retired')
+
 hosts.pop().kill()
 check('a host with both agents is dead')
 third.start_twin()

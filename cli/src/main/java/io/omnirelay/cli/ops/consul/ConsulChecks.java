@@ -5,7 +5,7 @@ import io.omnirelay.cli.ops.consul.Instance.Origin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +43,16 @@ final class ConsulChecks {
         misses = latest == null ? Math.min(misses + 1, MISSES_MAX) : 0;
     }
 
-    List<Check> last() {
-        return Objects.requireNonNullElse(checks, List.of());
+    /** Returns what {@link #restore} needs after a restart, or empty if Consul has never had the instance. */
+    Optional<List<Check>> last() {
+        return Optional.ofNullable(checks).map(known -> misses == MISSES_MAX ? List.of(REMOVED) : known);
+    }
+
+    /** Resumes with saved results. The instance may have been removed meanwhile, so the first miss counts. */
+    void restore(List<Check> saved) {
+        boolean wasRemoved = saved.stream().anyMatch(check -> check.id().equals(REMOVED.id()));
+        checks = wasRemoved ? List.of() : saved;
+        misses = wasRemoved ? MISSES_MAX : MISSES_MAX - 1;
     }
 
     /** Lets our own results count. The checks that only Consul runs keep their last results. */
@@ -73,6 +81,10 @@ final class ConsulChecks {
                         + (consuls.type().matches("script|docker|os_service")
                                 ? "The agent runs no " + consuls.type() + " checks, so replace it with a TTL check."
                                 : "Send its definition to /v1/agent/check/register on its host."));
+            } else if (current && ours.hasExpired() && !consuls.status().equals(Instance.CRITICAL)) {
+                merged.put(consuls.id(), consuls);
+                gaps.add(
+                        subject + " gets its reports only in Consul. Let the application report to this agent's port.");
             } else if (current && !ours.isTtl() && !ours.status().equals(consuls.status())) {
                 merged.put(consuls.id(), consuls);
                 gaps.add(subject + " is " + consuls.status() + " in Consul, but " + ours.status()

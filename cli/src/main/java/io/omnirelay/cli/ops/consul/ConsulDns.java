@@ -117,7 +117,8 @@ final class ConsulDns implements AutoCloseable {
             resolver.setIgnoreTruncation(true);
             resolver.setEDNS((OPTRecord) null);
             Message response = resolver.send(query);
-            if (response.getRcode() != Rcode.NOERROR) {
+            // A prepared query has no answer while it has no healthy instance, but its client still needs Consul.
+            if (response.getRcode() != Rcode.NOERROR && !kind.contains(".query.")) {
                 call.discard();
             }
             return response.toWire();

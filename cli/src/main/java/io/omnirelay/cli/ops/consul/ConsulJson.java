@@ -178,8 +178,16 @@ final class ConsulJson {
                         ? new Weights(weights.number("Passing"), weights.number("Warning"))
                         : Weights.DEFAULT,
                 service.flag("EnableTagOverride"),
-                service.object("TaggedAddresses"),
+                readTaggedAddresses(service),
                 readExtras(service));
+    }
+
+    /** Checks the types, because DNS answers use these addresses. */
+    private static JsonObject readTaggedAddresses(Fields service) {
+        JsonObject tagged = service.object("TaggedAddresses");
+        Fields fields = new Fields(tagged);
+        tagged.keySet().forEach(tag -> new Fields(fields.object(tag)).text("Address"));
+        return tagged;
     }
 
     /** Only the instances of the old Consul agent can have the fields of Connect, or several ports. */

@@ -146,7 +146,10 @@ final class ConsulMirror implements AutoCloseable {
         for (Instance instance : instances) {
             String id = instance.service().id();
             try {
-                if (uncopiedIds.contains(id) && (isAhead || known.checksOf(id) == null)) {
+                // An instance that Consul once had was removed there, and must not return.
+                boolean isNew = known.checksOf(id) == null
+                        && registrations.lastInConsul(id).isEmpty();
+                if (uncopiedIds.contains(id) && (isAhead || isNew)) {
                     copy(instance, known.checks().getOrDefault(id, List.of()));
                 }
                 uncopiedIds.remove(id);

@@ -158,7 +158,26 @@ final class ConsulZone extends Zone {
                 question.type() == Type.SRV
                         ? srvRecords(question, chosen)
                         : addresses(
-                                question, chosen.stream().map(Instance::address).toList(), cnamesLeft));
+                                question,
+                                chosen.stream()
+                                        .map(each -> address(each, question.type()))
+                                        .toList(),
+                                cnamesLeft));
+    }
+
+    /** As in Consul, a tagged address of the requested family comes first, and IPv6 if either will do. */
+    private static String address(Instance instance, int type) {
+        List<String> tags = switch (type) {
+            case Type.A -> List.of("lan_ipv4");
+            case Type.AAAA -> List.of("lan_ipv6");
+            default -> List.of("lan_ipv6", "lan_ipv4");
+        };
+        Fields tagged = new Fields(instance.service().taggedAddresses());
+        return tags.stream()
+                .map(tag -> new Fields(tagged.object(tag)).text("Address"))
+                .filter(address -> !address.isEmpty())
+                .findFirst()
+                .orElse(instance.address());
     }
 
     private static String unescape(String label) {
@@ -186,15 +205,16 @@ final class ConsulZone extends Zone {
 
     /** Uses the name of the host only if that resolves to the instance's address. */
     private Optional<Name> target(Instance instance) throws InterruptedException {
-        Optional<byte[]> ip = ip(instance.address());
+        String address = address(instance, Type.SRV);
+        Optional<byte[]> ip = ip(address);
         if (ip.isEmpty()) {
-            return hostName(instance.address());
+            return hostName(address);
         }
         String node = instance.node().name();
         String suffix = "." + datacenter + "." + domain;
         boolean isOnNode = instance.service().address().isEmpty()
                 && hosts.find(node)
-                        .filter(host -> host.address().equals(instance.address()))
+                        .filter(host -> host.address().equals(address))
                         .isPresent();
         return hostName(node + ".node" + suffix)
                 .filter(_ -> isOnNode)

@@ -64,21 +64,23 @@ enum FilterSchema {
                         "Kind",
                         "SocketPath");
             case CHECK ->
-                withTexts(
-                        ConsulJson.object("ServiceTags", list),
-                        "Node",
-                        "CheckID",
-                        "Name",
-                        "Status",
-                        "Notes",
-                        "ServiceID",
-                        "ServiceName",
-                        "Type");
+                withCheckResult(
+                        withTexts(ConsulJson.object("ServiceTags", list), "CheckID", "ServiceID", "ServiceName"));
+            // The checks of a node appear as those of its instances, so their ids would select other instances.
             case HEALTH_ENTRY ->
                 ConsulJson.object(
-                        "Node", NODE.fields(), "Service", SERVICE.fields(), "Checks", List.of(CHECK.fields()));
+                        "Node",
+                        NODE.fields(),
+                        "Service",
+                        SERVICE.fields(),
+                        "Checks",
+                        List.of(withCheckResult(new JsonObject())));
             case CATALOG_ENTRY -> ConsulJson.flatten(NODE.fields(), SERVICE.fields());
         };
+    }
+
+    private static JsonObject withCheckResult(JsonObject fields) {
+        return withTexts(fields, "Node", "Name", "Status", "Notes", "Type");
     }
 
     private static JsonObject withTexts(JsonObject fields, String... names) {

@@ -18,6 +18,7 @@ record Instance(Node node, Service service, List<Check> checks, Origin origin, L
     static final String PASSING = "passing";
     static final String WARNING = "warning";
     static final String CRITICAL = "critical";
+    static final String TTL_EXPIRED = "TTL expired";
 
     private static final int OBJECT_BYTES = 64;
     /** A character takes up to two bytes in the instance, and again in each copy that an answer needs. */
@@ -72,6 +73,10 @@ record Instance(Node node, Service service, List<Check> checks, Origin origin, L
 
         boolean isTtl() {
             return type.equals("ttl");
+        }
+
+        boolean hasExpired() {
+            return isTtl() && status.equals(CRITICAL) && output.startsWith(TTL_EXPIRED);
         }
 
         Check with(String newStatus, String newOutput) {

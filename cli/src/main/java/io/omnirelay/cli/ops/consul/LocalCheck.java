@@ -78,7 +78,7 @@ final class LocalCheck implements AutoCloseable {
     /** Makes a TTL check critical if its last report is too old. */
     void expire(Instant now) {
         if (!isCritical() && hasPassed(definition.ttl(), reportedAt, now)) {
-            report(Instance.CRITICAL, "TTL expired", now);
+            report(Instance.CRITICAL, Instance.TTL_EXPIRED, now);
         }
     }
 

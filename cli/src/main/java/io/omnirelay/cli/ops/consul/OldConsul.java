@@ -143,7 +143,8 @@ final class OldConsul implements AutoCloseable {
     /** Returns Consul's answer to a read for which this agent has a less detailed one. It uses the client's token. */
     Optional<Reply> tryAnswer(Request request) throws InterruptedException {
         return reachable
-                ? Optional.of(upstream.pass(request)).filter(reply -> reply.status() != 403 && reply.status() != 500)
+                ? Optional.of(upstream.pass(request, Upstream.CALL_TIMEOUT))
+                        .filter(reply -> reply.status() != 403 && reply.status() != 500)
                 : Optional.empty();
     }
 

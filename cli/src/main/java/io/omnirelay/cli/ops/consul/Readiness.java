@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * returned to it. They cover the instances of all hosts, and the settings and the clients of this one.
  */
 final class Readiness {
+    private static final Pattern NODE_NAME = Pattern.compile("(?i)(.+)\\.node(\\.[^.]+)?\\.consul\\.?");
+
     /** Explains what would change for an instance. One of its two entries may be missing. */
     private interface Rule {
         List<String> reasons(String service, @Nullable Instance ours, @Nullable Instance consuls, boolean hasRecord);
@@ -129,6 +133,11 @@ final class Readiness {
             String service, @Nullable Instance ours, @Nullable Instance consuls, boolean hasRecord) {
         if (ours == null || ours.hasCheck(Listing.STATUS + ours.service().id())) {
             return consuls == null ? List.of() : List.of(whyOnlyInConsul(service, consuls));
+        }
+        Matcher host = NODE_NAME.matcher(ours.address());
+        if (host.matches() && registry.peersOfHost(host.group(1)).noneMatch(Listing::isListed)) {
+            return List.of("Only Consul can resolve its address " + ours.address()
+                    + ", because that host has no instances in the registry. Register it with an IP address.");
         }
         if (!ours.gaps().isEmpty() || ours.origin() != Origin.ATTACHED_AGENT || oldConsul == null || hasRecord) {
             return ours.gaps();
@@ -233,6 +242,12 @@ final class Readiness {
                 "--consul-node-meta",
                 withoutGenerated(settings.nodeMeta()),
                 withoutGenerated(self.textMap("Meta")));
+        if (details.isSet("HTTPSAddrs")
+                || details.isSet("Watches")
+                || details.texts("HTTPAddrs").stream().anyMatch(address -> address.startsWith("unix:"))) {
+            problems.add("Consul has watches, or listens on HTTPS or a Unix socket. Their users bypass this agent, so"
+                    + " point them at it, and remove those settings.");
+        }
         ConsulSettings.Dns dns = settings.dns();
         if (!details.isSet("DNSAddrs")) {
             return problems;

@@ -98,7 +98,11 @@ final class Registration implements AutoCloseable {
                 .orElse(null));
         for (Check check : consuls) {
             LocalCheck own = checks.get(check.id());
-            if (own != null && own.state().isTtl() && !own.state().status().equals(check.status())) {
+            // An expired check stays so, which shows the readiness check that its reports bypass this agent.
+            if (own != null
+                    && own.state().isTtl()
+                    && !own.state().hasExpired()
+                    && !own.state().status().equals(check.status())) {
                 own.report(check.status(), check.output(), Instant.now());
             }
         }

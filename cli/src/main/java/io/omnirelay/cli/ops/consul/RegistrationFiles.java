@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +27,7 @@ import java.util.function.Consumer;
  */
 final class RegistrationFiles implements AutoCloseable {
     /** A registration as it was saved. Its checks have not been started. */
-    record Saved(Service service, List<LocalCheck> checks, List<Check> inConsul, boolean isRemoved) {}
+    record Saved(Service service, List<LocalCheck> checks, Optional<List<Check>> inConsul, boolean isRemoved) {}
 
     private static final String AHEAD_MARKER = "ahead-of-consul";
 
@@ -74,11 +75,19 @@ final class RegistrationFiles implements AutoCloseable {
         return new Saved(
                 definition.service(),
                 checks,
-                saved.list("InConsul").stream().map(ConsulJson::readCheck).toList(),
+                saved.flag("KnownToConsul")
+                        ? Optional.of(saved.list("InConsul").stream()
+                                .map(ConsulJson::readCheck)
+                                .toList())
+                        : Optional.empty(),
                 saved.flag("Removed"));
     }
 
-    void save(ServiceDefinition definition, Collection<LocalCheck> checks, List<Check> inConsul, boolean isRemoved)
+    void save(
+            ServiceDefinition definition,
+            Collection<LocalCheck> checks,
+            Optional<List<Check>> inConsul,
+            boolean isRemoved)
             throws IOException {
         JsonArray states = new JsonArray();
         for (LocalCheck check : checks) {
@@ -87,7 +96,9 @@ final class RegistrationFiles implements AutoCloseable {
             states.add(state);
         }
         JsonObject saved = ConsulJson.object("Definition", definition.toJson(), "States", states, "Removed", isRemoved);
-        saved.add("InConsul", ConsulJson.array(inConsul.stream().map(ConsulJson::compact)));
+        saved.addProperty("KnownToConsul", inConsul.isPresent());
+        saved.add(
+                "InConsul", ConsulJson.array(inConsul.orElse(List.of()).stream().map(ConsulJson::compact)));
         SecretFiles.write(file(definition.service().id()), PeerRecords.ascii(saved.toString()));
     }
 

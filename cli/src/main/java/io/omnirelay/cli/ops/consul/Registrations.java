@@ -73,9 +73,8 @@ final class Registrations implements AutoCloseable {
                 check.expire(Instant.now());
                 startCheck(registration, check);
             }
-            if (isAttached && !saved.inConsul().isEmpty()) {
-                registration.inConsul().update(saved.inConsul());
-                registration.inConsul().markStale();
+            if (isAttached) {
+                saved.inConsul().ifPresent(registration.inConsul()::restore);
             }
             if (saved.isRemoved()) {
                 registration.remove();
@@ -108,6 +107,11 @@ final class Registrations implements AutoCloseable {
 
     synchronized void follow(ConsulMirror.Snapshot snapshot) {
         active().filter(each -> !each.wasWrittenAfter(snapshot)).forEach(each -> each.follow(snapshot));
+    }
+
+    /** Returns Consul's last results, or empty if it has never had the instance. */
+    synchronized Optional<List<Check>> lastInConsul(String serviceId) {
+        return find(serviceId).flatMap(each -> each.inConsul().last());
     }
 
     synchronized void markConsulStale() {
@@ -355,9 +359,7 @@ final class Registrations implements AutoCloseable {
 
     private void save(ServiceDefinition definition, Collection<LocalCheck> checks, boolean isRemoved) {
         try {
-            List<Check> inConsul = find(definition.service().id())
-                    .map(each -> each.inConsul().last())
-                    .orElse(List.of());
+            Optional<List<Check>> inConsul = lastInConsul(definition.service().id());
             files.save(definition, checks, inConsul, isRemoved);
         } catch (IOException e) {
             throw new ApiException(500, "The agent cannot save the registration: " + FileErrors.describe(e));

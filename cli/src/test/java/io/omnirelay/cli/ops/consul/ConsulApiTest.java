@@ -287,6 +287,9 @@ class ConsulApiTest {
                 .containsExactlyInAnyOrder(
                         "1 1 81 h1.node.dc1.consul.", "1 2 0 0a000002.addr.dc1.consul.", "1 1 0 h1.node.consul.");
         assertThat(agent.lookUp("mixed.service.dc2", Type.A)).isEmpty();
+
+        agent.put(REGISTER, "{'Name':'Mixed','ID':'m4','TaggedAddresses':{'lan_ipv6':{'Address':'::1','Port':1}}}");
+        assertThat(agent.lookUp("mixed.service", Type.AAAA)).containsExactly("0:0:0:0:0:0:0:1");
     }
 
     @Test

@@ -37,6 +37,30 @@ class ConsulChecksTest {
     }
 
     @Test
+    void removalFromConsul_outlastsARestart_untilTheInstanceIsBack() {
+        consul.restore(own.checks());
+        consul.update(null);
+        ConsulChecks restarted = new ConsulChecks();
+        restarted.restore(consul.last().orElseThrow());
+        assertThat(restarted.applyTo(own).status()).isEqualTo(Instance.CRITICAL);
+
+        restarted.update(own.checks());
+        assertThat(restarted.applyTo(own).status()).isEqualTo(Instance.PASSING);
+    }
+
+    @Test
+    void reportsThatGoOnlyToConsul_count_andAreAGap() {
+        Check passing =
+                ConsulJson.readCheck(ConsulJson.object("CheckID", "beat", "Type", "ttl", "Status", Instance.PASSING));
+        consul.update(List.of(passing));
+        Instance seen =
+                consul.applyTo(own.withChecks(Stream.of(passing.with(Instance.CRITICAL, Instance.TTL_EXPIRED))));
+
+        assertThat(seen.status()).isEqualTo(Instance.PASSING);
+        assertThat(seen.gaps()).singleElement().asString().contains("reports only in Consul");
+    }
+
+    @Test
     void removalFromConsul_countsOnceItIsConfirmed() {
         consul.update(own.checks());
         consul.update(null);

@@ -48,6 +48,7 @@ class FilterSchemaTest {
                 "Service.Port == http",
                 "Service.Tags == v1",
                 "Node.ID != x",
+                "not Checks.CheckID == `_node_maintenance`",
                 "(Service.Port == 80",
                 "Service.Port > 1",
                 "Service.ID matches `[[:alpha:]]`",

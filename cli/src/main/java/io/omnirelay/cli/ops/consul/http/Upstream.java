@@ -46,10 +46,14 @@ public final class Upstream {
 
     /** Sends a client's request with that client's own token, and gives up when the client has gone. */
     public Reply pass(Request request) throws InterruptedException {
+        return pass(request, request.has("index") || request.has("hash") ? BLOCKING_TIMEOUT : PASSED_TIMEOUT);
+    }
+
+    public Reply pass(Request request, Duration timeout) throws InterruptedException {
         if (!request.target().startsWith("/v1/") || request.path().matches("/v1/agent/(monitor|metrics/stream)")) {
             throw new ApiException(501, "Consul's UI and streams are not passed on. Call it at " + address + ".");
         }
-        Duration timeout = request.has("index") || request.has("hash") ? BLOCKING_TIMEOUT : PASSED_TIMEOUT;
+
         String target = NOT_IN_URI
                 .matcher(request.target())
                 .replaceAll(match ->
