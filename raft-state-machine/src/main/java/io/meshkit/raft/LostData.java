@@ -32,8 +32,8 @@ public final class LostData {
     }
 
     /**
-     * Returns true if a restart may be enough to repair a running member. A start rebuilds auxiliary files, and drops damaged
-     * log entries that the store contains.
+     * Returns true if a restart may be enough to repair a running member. A start rebuilds auxiliary files, and
+     * drops damaged log entries that the store contains.
      */
     public static boolean mayBeRepairedByRestart(CorruptionException damage) {
         return LogVerifier.isInLog(damage)

@@ -220,8 +220,8 @@ public final class MemberRejoin implements AutoCloseable {
                 ? "the other members answer, but have no leader"
                 : String.join(", and ", failures)
                         + ". Start the members that are down, or check the network. If omnirelay"
-                        + " quorum status shows that they serve, check this node's certificate. If they have lost their data too,"
-                        + " see \"A lost majority\" in docs/operations/recovery.md";
+                        + " quorum status shows that they serve, check this node's certificate. If they have lost"
+                        + " their data too, see \"A lost majority\" in docs/operations/recovery.md";
         throw RegistryException.of(ErrorCode.NO_LEADER, reason, "see: omnirelay quorum status");
     }
 

@@ -20,10 +20,9 @@ import java.util.concurrent.CompletableFuture;
  * The Raft leader's side of rejoining a member that has lost its data. The member is first removed from the Raft
  * configuration, so that nothing relies on its earlier votes and acknowledgements, and then added like a new one.
  *
- * <p>The protocol's field {@code absentSince} is a log index at which that removal is committed.
- * The member sends 0 to request the
- * removal and receives the index, which it then sends back to request readmission. It repeats each request until it
- * succeeds. Thread-safe; blocks.
+ * <p>The protocol's field {@code absentSince} is a log index at which that removal is committed. The member sends 0
+ * to request the removal and receives the index, which it then sends back to request readmission. It repeats each
+ * request until it succeeds. Thread-safe; blocks.
  */
 record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords memberRecords) {
     private static final MutationOptions AUDIT_OPTIONS = MutationOptions.newBuilder()

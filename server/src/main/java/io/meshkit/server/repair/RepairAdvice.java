@@ -68,9 +68,9 @@ public record RepairAdvice(ReplicaConfig config, LongSupplier storeFreeBytesMin)
     /** Returns the step that loses least if the Raft state is incomplete and no other member has the data. */
     String withoutOtherMembers() {
         return Files.isDirectory(config.storeDirectory())
-                ? "put back any missing file, for example from lost+found, and start the node. Otherwise recover from its own"
-                        + " data directory, unless a backup has a higher revision: omnirelay quorum recover"
-                        + " --data QUORUM_DIRECTORY --from "
+                ? "put back any missing file, for example from lost+found, and start the node. Otherwise recover"
+                        + " from its own data directory, unless a backup has a higher revision: omnirelay quorum"
+                        + " recover --data QUORUM_DIRECTORY --from "
                         + config.directory() + " --dry-run"
                 : "mount or restore its data directory, or else " + FROM_BACKUP;
     }
