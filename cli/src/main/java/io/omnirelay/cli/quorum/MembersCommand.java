@@ -183,13 +183,28 @@ final class MembersCommand {
     private <Q extends Message> int runChange(
             Session session, MethodDescriptor<Q, ChangeQuorumMembersResponse> method, Q request) {
         try {
-            return awaitChange(session, session.call(method, request));
+            return awaitChange(session, beginChange(session, method, request));
         } catch (RegistryException e) {
             // The usual hint is about request ids, which a change of members does not need.
             throw e.code() == ErrorCode.LEADERSHIP_LOST
                     ? new RegistryException(
                             e.detail().toBuilder().setHint(REPEAT_HINT).build())
                     : e;
+        }
+    }
+
+    /** Sends the request again once, because the node that received it may be the one that it has just stopped. */
+    private <Q extends Message> ChangeQuorumMembersResponse beginChange(
+            Session session, MethodDescriptor<Q, ChangeQuorumMembersResponse> method, Q request) {
+        try {
+            return session.call(method, request);
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.LEADERSHIP_LOST) {
+                throw e;
+            }
+            quorum.streams().note("repeating the request: " + e.detail().getMessage());
+            pause();
+            return session.call(method, request);
         }
     }
 
