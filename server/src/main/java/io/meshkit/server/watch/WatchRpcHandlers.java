@@ -232,7 +232,13 @@ public final class WatchRpcHandlers {
         public void revalidate() {
             // The check throws if the caller has lost access, and returns true if its permissions may have changed.
             if (revalidation.check()) {
-                requireFilter.run();
+                try {
+                    requireFilter.run();
+                } catch (RegistryException e) {
+                    // A credential that has expired since the check must end the stream with the usual code.
+                    var unused = revalidation.check();
+                    throw e;
+                }
             }
         }
     }
