@@ -144,7 +144,8 @@ public final class DataDirectory implements AutoCloseable {
 
     /** See {@link LostData#prepare}. */
     public static void prepareForChecks(ReplicaConfig config) throws StartupException, IOException {
-        if (!isEmpty(config)) {
+        // A directory that is in use is reported when it is opened.
+        if (!isEmpty(config) && !isInUse(config.directory())) {
             Identity.requireSameCluster(config);
             try (FileChannel lock = lock(config.directory())) {
                 AuxiliaryFiles.rebuild(config.directory());

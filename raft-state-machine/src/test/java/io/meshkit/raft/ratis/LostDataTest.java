@@ -157,7 +157,7 @@ class LostDataTest {
                             .handleGreeting(roles.third(), Incarnations.empty(0))
                             .lostMajority())
                     .isEqualTo(remaining.problemDescription())
-                    .hasValueSatisfying(text -> assertThat(text).contains("2 of 3 members", "quorum recover"));
+                    .hasValueSatisfying(text -> assertThat(text).contains("2 of 3 voting members", "quorum recover"));
 
             // Its disk was only not mounted.
             remaining.handleGreeting(roles.third(), Incarnations.read(quorum.directory(roles.third())));
