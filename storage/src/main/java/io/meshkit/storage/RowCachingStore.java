@@ -17,6 +17,9 @@ public final class RowCachingStore extends ForwardingStore {
     /** Approximate memory for the objects and references of a cache entry, in addition to its row. */
     private static final int ENTRY_OVERHEAD_BYTES = 120;
 
+    /** Marks a row that the store lacks, such as a setting that has its default. Compared by identity. */
+    private static final byte[] ABSENT = new byte[0];
+
     private final List<Table> tables;
     private final long bytesMax;
 
@@ -65,12 +68,10 @@ public final class RowCachingStore extends ForwardingStore {
     private synchronized byte @Nullable [] getCached(RowKey rowKey) {
         byte[] cachedValue = rows.get(rowKey);
         if (cachedValue != null) {
-            return cachedValue.clone();
+            return cachedValue == ABSENT ? null : cachedValue.clone();
         }
         byte[] storedValue = super.get(rowKey.table, rowKey.key);
-        if (storedValue != null) {
-            cache(rowKey, storedValue);
-        }
+        cache(rowKey, storedValue == null ? ABSENT : storedValue);
         return storedValue;
     }
 
@@ -104,7 +105,7 @@ public final class RowCachingStore extends ForwardingStore {
         if (size(rowKey, value) > bytesMax) {
             return;
         }
-        rows.put(new RowKey(rowKey.table, rowKey.key.clone()), value.clone());
+        rows.put(new RowKey(rowKey.table, rowKey.key.clone()), value == ABSENT ? ABSENT : value.clone());
         bytes += size(rowKey, value);
         while (bytes > bytesMax) {
             Map.Entry<RowKey, byte[]> oldest = rows.firstEntry();

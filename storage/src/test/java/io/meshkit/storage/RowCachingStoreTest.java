@@ -67,12 +67,17 @@ class RowCachingStoreTest {
     }
 
     @Test
-    void get_deletedOrMissingRow_isAskedOfTheStore() {
+    void get_deletedRow_isAskedOnce_andDiffersFromAnEmptyRow() {
         rows.write(put("k"));
         rows.write(new WriteBatch().delete(A, of("k")));
+        assertThat(rows.bytes()).isZero();
 
         assertThat(rows.get(A, of("k"))).isNull();
-        assertThat(rows.bytes()).isZero();
+        assertThat(rows.get(A, of("k"))).isNull();
+        rows.write(new WriteBatch().put(A, of("k"), new byte[0]));
+
+        assertThat(rows.get(A, of("k"))).isEmpty();
+        assertThat(beneath.asked).containsExactly("a/k");
     }
 
     @Test
