@@ -7,8 +7,8 @@ package io.meshkit.raft;
  * @param entryCommandsMax default 256: commands packed into one log entry
  * @param entryBytesMax default 512 KiB: packing stops at this size. A single command may exceed it, up to
  *     commandBytesMax
- * @param entriesInFlightMax default 1: entries proposed and not yet applied. A higher value makes entries smaller, and
- *     each entry costs every member a sync and two messages
+ * @param entriesInFlightMax default {@link #ADAPTIVE}: entries proposed and not yet applied. A higher value makes
+ *     entries smaller, and each entry costs every member a sync and two messages
  * @param queueCommandsMax default 8192: commands waiting to be packed. Further ones fail with OVERLOADED
  * @param queueBytesMax default 64 MiB: the total size of the waiting commands
  * @param logEntryBytesMax default 4 MiB: the largest entry that Ratis accepts. A larger one makes the leader step down,
@@ -28,11 +28,14 @@ public record RaftLimits(
     /** Room for the entry's own fields and for Ratis's envelope around it, in bytes. */
     public static final int ENVELOPE_BYTES = 64 * 1024;
 
+    /** The value of {@code entriesInFlightMax} with which the leader chooses the limit from measured times. */
+    public static final int ADAPTIVE = 0;
+
     public RaftLimits {
         require(commandBytesMax >= 1, "commandBytesMax", commandBytesMax);
         require(entryCommandsMax >= 1, "entryCommandsMax", entryCommandsMax);
         require(entryBytesMax >= 1, "entryBytesMax", entryBytesMax);
-        require(entriesInFlightMax >= 1, "entriesInFlightMax", entriesInFlightMax);
+        require(entriesInFlightMax >= 0, "entriesInFlightMax", entriesInFlightMax);
         require(queueCommandsMax >= 1, "queueCommandsMax", queueCommandsMax);
         require(queueBytesMax >= commandBytesMax, "queueBytesMax (must hold one command)", queueBytesMax);
         require(freeSpaceBytesMin >= 0, "freeSpaceBytesMin", freeSpaceBytesMin);
@@ -42,7 +45,7 @@ public record RaftLimits(
     }
 
     public static RaftLimits defaults() {
-        return new RaftLimits(1 << 20, 256, 512 << 10, 1, 8192, 64L << 20, 4 << 20, 256L << 20);
+        return new RaftLimits(1 << 20, 256, 512 << 10, ADAPTIVE, 8192, 64L << 20, 4 << 20, 256L << 20);
     }
 
     private static void require(boolean ok, String name, long value) {

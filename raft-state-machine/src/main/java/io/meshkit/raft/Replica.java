@@ -108,6 +108,19 @@ public interface Replica extends AutoCloseable {
      */
     CompletableFuture<Long> readIndex(long deadlineMs);
 
+    /**
+     * Implements ReadIndex for a follower, whose request counts as a confirmation of the leader's term. The index covers
+     * every mutation that was acknowledged before the follower read its term.
+     */
+    default CompletableFuture<Long> readIndexFor(NodeId follower, long followerTerm, long deadlineMs) {
+        return readIndex(deadlineMs);
+    }
+
+    /** Returns how many log entries this member would keep in flight at present. Does not block. */
+    default int entriesInFlightLimit() {
+        return 1;
+    }
+
     /** Completes when this member has applied the log index. */
     CompletableFuture<Void> awaitApplied(long index, long deadlineMs);
 

@@ -45,4 +45,9 @@ sealed interface SimMessage {
     record TermRequest(int from, int to, long term, long callId) implements SimMessage {}
 
     record TermResponse(int from, int to, long term, long callId) implements SimMessage {}
+
+    /** A follower's request for a read index. Its term counts as a confirmation of the leader. */
+    record ReadIndexRequest(int from, int to, long term, long callId) implements SimMessage {}
+
+    record ReadIndexResponse(int from, int to, long term, long callId, long index) implements SimMessage {}
 }

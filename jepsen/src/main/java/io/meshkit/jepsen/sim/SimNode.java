@@ -23,10 +23,10 @@ import java.util.concurrent.CompletableFuture;
  */
 class SimNode {
     /**
-     * Small limits, so that short runs reach them: 64 KiB per command, 4 commands and 256 KiB per entry, 2 entries in
+     * Small limits, so that short runs reach them: 64 KiB per command, 4 commands and 256 KiB per entry, 3 entries in
      * flight, a queue of 16 commands and 1 MiB, 4 MiB per log entry, and no minimum of free disk space.
      */
-    static final RaftLimits LIMITS = new RaftLimits(64 << 10, 4, 256 << 10, 2, 16, 1 << 20, 4 << 20, 0);
+    static final RaftLimits LIMITS = new RaftLimits(64 << 10, 4, 256 << 10, 3, 16, 1 << 20, 4 << 20, 0);
 
     private static final int ENTRIES_PER_MESSAGE = 4;
 
@@ -94,6 +94,10 @@ class SimNode {
         return replica.readIndex(deadlineMs);
     }
 
+    CompletableFuture<Long> readIndexAsFollower() {
+        return replica.readIndexFrom(leader);
+    }
+
     /** Called at a restart, because the store may be a fetched snapshot that the log does not match yet. */
     void alignLogWithStore() {
         log.alignWithSnapshot(state.position().index(), state.position().term());
@@ -143,6 +147,11 @@ class SimNode {
 
     final CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
         return replica.propose(command, deadlineMs);
+    }
+
+    /** Returns the index that this node must apply before it serves a linearizable read. */
+    final CompletableFuture<Long> readBarrier(long deadlineMs) {
+        return isLeader || leader < 0 ? readIndex(deadlineMs) : readIndexAsFollower();
     }
 
     /** Completes when the entry at the index is applied, or never if the node crashes first. */
@@ -208,6 +217,10 @@ class SimNode {
         }
         replica.expireTimedOut();
         if (isLeader) {
+            // As when a link times out, send again everything that a follower has not acknowledged.
+            for (int to = 0; to < nodeCount; to++) {
+                nextIndex[to] = Math.min(nextIndex[to], Math.max(matchIndex[to] + 1, firstIndexOfTerm));
+            }
             replicate();
             lessor.tick();
             rebalancer.tick();
@@ -267,6 +280,8 @@ class SimNode {
             return;
         }
         List<SimEntry> entries = log.entriesAfter(previousIndex, ENTRIES_PER_MESSAGE);
+        // Appends are pipelined. If one is lost or overtaken, the follower rejects the next, which resets this index.
+        nextIndex[to] += entries.size();
         world.send(new AppendRequest(id, to, term, previousIndex, log.term(previousIndex), entries, commitIndex));
     }
 
@@ -289,7 +304,9 @@ class SimNode {
             case SimMessage.SnapshotData snapshot -> handle(snapshot);
             case SimMessage.TermRequest request ->
                 world.send(new SimMessage.TermResponse(id, request.from(), term, request.callId()));
-            case SimMessage.TermResponse response -> replica.onTermResponse(response);
+            case SimMessage.TermResponse response -> replica.onResponse(response.callId(), response.term());
+            case SimMessage.ReadIndexRequest request -> replica.onReadIndexRequest(request);
+            case SimMessage.ReadIndexResponse response -> replica.onResponse(response.callId(), response.index());
         }
     }
 

@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
+import io.meshkit.raft.pacing.Pacer;
 import io.meshkit.raft.reads.Leadership;
 import io.meshkit.raft.reads.ReadBarrier;
 import io.meshkit.raft.writes.AppendException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 
 /**
  * Part of the deterministic Raft simulation. It connects the server's real proposer (which batches mutations into log
@@ -37,7 +39,7 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
     private final Proposer proposer;
     private final ReadBarrier barrier;
     private final TreeMap<Long, PendingAppend> pendingAppends = new TreeMap<>();
-    private final TreeMap<Long, CompletableFuture<Long>> termQueries = new TreeMap<>();
+    private final TreeMap<Long, CompletableFuture<Long>> pendingCalls = new TreeMap<>();
 
     SimReplica(SimNode node, int nodes) {
         this.node = node;
@@ -47,8 +49,10 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
         }
         voters = List.of(all);
         SimClock clock = node.world.clock();
-        proposer = new Proposer(this, SimNode.LIMITS, () -> clock.wallMs(node.id), clock::nanos, Runnable::run);
-        barrier = new ReadBarrier(nodeId(node.id), this, this, ROUND_TIMEOUT_MS, clock::nanos, Runnable::run);
+        // Simulated messages take no time, so a pacer that measures them would never overlap entries or rounds.
+        Pacer pacer = Pacer.fixed(SimNode.LIMITS.entriesInFlightMax());
+        proposer = new Proposer(this, SimNode.LIMITS, pacer, () -> clock.wallMs(node.id), clock::nanos, Runnable::run);
+        barrier = new ReadBarrier(nodeId(node.id), this, this, pacer, ROUND_TIMEOUT_MS, clock::nanos, Runnable::run);
     }
 
     private static NodeId nodeId(int id) {
@@ -61,6 +65,25 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
 
     CompletableFuture<Long> readIndex(long deadlineMs) {
         return barrier.readIndex(deadlineMs);
+    }
+
+    /** Asks the leader for a read index. A refusal is not sent back, so the future may never complete. */
+    CompletableFuture<Long> readIndexFrom(int leader) {
+        return call(callId -> new SimMessage.ReadIndexRequest(node.id, leader, node.term(), callId));
+    }
+
+    void onReadIndexRequest(SimMessage.ReadIndexRequest request) {
+        var unused = barrier.readIndexFor(nodeId(request.from()), request.term(), ROUND_TIMEOUT_MS)
+                .thenAccept(index -> node.world.send(new SimMessage.ReadIndexResponse(
+                        node.id, request.from(), node.term(), request.callId(), index)));
+    }
+
+    private CompletableFuture<Long> call(LongFunction<SimMessage> request) {
+        CompletableFuture<Long> response = new CompletableFuture<>();
+        long callId = node.nextCallId();
+        pendingCalls.put(callId, response);
+        node.world.send(request.apply(callId));
+        return response;
     }
 
     /** Packs the commands that wait in the proposer into log entries. */
@@ -91,10 +114,10 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
         }
     }
 
-    void onTermResponse(SimMessage.TermResponse response) {
-        CompletableFuture<Long> call = termQueries.remove(response.callId());
+    void onResponse(long callId, long value) {
+        CompletableFuture<Long> call = pendingCalls.remove(callId);
         if (call != null) {
-            call.complete(response.term());
+            call.complete(value);
         }
     }
 
@@ -153,14 +176,10 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
 
     @Override
     public CompletableFuture<Long> currentTerm(NodeId member, long timeoutMs) {
-        CompletableFuture<Long> response = new CompletableFuture<>();
-        long call = node.nextCallId();
-        termQueries.put(call, response);
         // A node id is "n" followed by the node's number.
         int to = Integer.parseInt(member.value().substring(1));
         // The term is 0 because this is a separate RPC and not a Raft message.
-        node.world.send(new SimMessage.TermRequest(node.id, to, 0, call));
-        return response;
+        return call(callId -> new SimMessage.TermRequest(node.id, to, 0, callId));
     }
 
     @Override

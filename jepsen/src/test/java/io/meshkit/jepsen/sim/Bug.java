@@ -37,6 +37,17 @@ enum Bug {
             return isReady() ? CompletableFuture.completedFuture(commitIndex()) : super.readIndex(deadlineMs);
         }
     }),
+    /** A follower's read uses the answer to a request that was sent before the read arrived. */
+    EARLIER_READ_ROUND((id, nodes, world) -> new SimNode(id, nodes, world, new SimState()) {
+        private CompletableFuture<Long> lastRound = CompletableFuture.completedFuture(0L);
+
+        @Override
+        CompletableFuture<Long> readIndexAsFollower() {
+            CompletableFuture<Long> earlierRound = lastRound;
+            lastRound = super.readIndexAsFollower();
+            return earlierRound;
+        }
+    }),
     /** What became of a request is not kept. */
     NO_DEDUPE(withState(id -> new Rewriting(write -> !write.table().equals(Tables.DEDUPE), Function.identity()))),
     /** Entries are acknowledged before they are on disk. */

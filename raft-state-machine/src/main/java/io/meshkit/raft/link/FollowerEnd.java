@@ -30,8 +30,8 @@ final class FollowerEnd extends LinkEnd {
         if (sender == null) {
             sender = peerAfterHandshake.get();
         }
-        // The leader matches replies to requests by their order. Once one request is rejected, all later ones must be
-        // too, or their replies would be matched to the wrong requests.
+        // The leader matches replies to term queries by their order. Once one request is rejected, all later ones must
+        // be too, or their replies would be matched to the wrong requests.
         rejectionReason = rejectionReason.or(sender::rejectionReason);
         if (rejectionReason.isPresent()) {
             throw new IOException(rejectionReason.get());

@@ -1,11 +1,13 @@
 package io.meshkit.raft.link;
 
+import io.meshkit.raft.pacing.NetworkDelays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.metrics.GrpcServerMetrics;
-import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,19 +24,19 @@ public final class FollowerLink {
     private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(32);
 
     private final @Nullable Links links;
-    private final LogAppender appender;
+    private final GrpcLogAppender appender;
     private final GrpcServerMetrics metrics;
     private final long responseTimeoutMs;
     private volatile @Nullable LeaderEnd activeLink;
 
-    // Guarded by this.
-    private @Nullable CompletableFuture<LeaderEnd> pendingLink;
+    // Written only with the lock held.
+    private volatile @Nullable CompletableFuture<LeaderEnd> pendingLink;
     private long backoffNanos = BACKOFF_MIN_NANOS;
     private long nextTryNanos = System.nanoTime();
     private boolean stopped;
 
     /** @param links null if links are disabled */
-    public FollowerLink(@Nullable Links links, LogAppender appender) {
+    public FollowerLink(@Nullable Links links, GrpcLogAppender appender) {
         this.links = links;
         this.appender = appender;
         // Ratis looks metrics up by name, so these are shared with the appender.
@@ -44,6 +46,31 @@ public final class FollowerLink {
 
     public boolean isInUse() {
         return currentLink().isPresent();
+    }
+
+    /**
+     * Returns true if no entries may be sent over gRPC, because a link is in use or is about to take over. It can do so
+     * only once gRPC has no entries in flight, which would never happen by itself on a busy, distant follower.
+     */
+    public boolean replacesGrpc() {
+        CompletableFuture<LeaderEnd> next = pendingLink;
+        return isInUse()
+                || (next != null
+                        && next.state() == Future.State.SUCCESS
+                        && next.resultNow().isOpen()
+                        && appender.hasPendingDataRequests());
+    }
+
+    /** Returns true if the follower lags so far that it may soon be too far behind for a link. Takes no lock. */
+    public boolean isCatchingUp() {
+        return appender.getRaftLog().getLastCommittedIndex()
+                        - appender.getFollower().getMatchIndex()
+                > LinkFeed.LAG_ENTRIES_MAX / 2;
+    }
+
+    /** Returns the delays of this follower; empty if there is no established link. */
+    public Optional<NetworkDelays> delays() {
+        return currentLink().filter(LeaderEnd::hasReceivedReply).map(LeaderEnd::delays);
     }
 
     /**
@@ -60,7 +87,7 @@ public final class FollowerLink {
         }
         // No heartbeat is due yet.
         if (appender.getHeartbeatWaitTimeMs() > 0) {
-            link.sendEntries();
+            link.onLogChanged();
             return true;
         }
         OptionalLong appendWaitNanos = link.pendingAppendNanos();
@@ -74,8 +101,9 @@ public final class FollowerLink {
         return appendWaitNanos.isEmpty();
     }
 
-    public void sendEntries() {
-        currentLink().ifPresent(LeaderEnd::sendEntries);
+    /** Called when the log has a new entry or a new commit index. */
+    public void onLogChanged() {
+        currentLink().ifPresent(LeaderEnd::onLogChanged);
     }
 
     /** Sends the commit index. Returns false if the link is busy or closed. */
@@ -126,7 +154,7 @@ public final class FollowerLink {
             backoffNanos = BACKOFF_MIN_NANOS;
             nextTryNanos = nowNanos + backoffNanos;
         }
-        if (pendingLink != null && pendingLink.isDone()) {
+        if (pendingLink != null && pendingLink.isDone() && !appender.hasPendingDataRequests()) {
             activeLink = pendingLink.isCompletedExceptionally() ? null : pendingLink.resultNow();
             pendingLink = null;
         } else if (pendingLink == null && !stopped && nowNanos - nextTryNanos >= 0) {

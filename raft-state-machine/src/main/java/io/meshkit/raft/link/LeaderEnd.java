@@ -1,13 +1,15 @@
 package io.meshkit.raft.link;
 
+import io.meshkit.raft.pacing.NetworkDelays;
+import io.meshkit.raft.pacing.RoundTripTime;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.metrics.GrpcServerMetrics;
-import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.leader.LogAppender;
@@ -16,28 +18,43 @@ import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufUtil;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's Netty handler for a link, a direct connection on which it replicates to one follower without gRPC. It
- * sends entries, heartbeats and term queries. Only one append is in flight at a time, and entries that arrive meanwhile
- * are batched into the next.
+ * sends entries, heartbeats and term queries. Appends are pipelined, and term queries also measure the round-trip
+ * time.
  *
  * <p>Thread-safe: the work is done on the link's event loop.
  */
 final class LeaderEnd extends LinkEnd {
+    /** The round-trip time is measured this often while entries are sent. */
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** From this round-trip time on, a follower is notified of every commit at once. */
+    private static final long DISTANT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** If commits are more frequent than this, a nearby follower learns of each from the next append. */
+    private static final long FREQUENT_COMMITS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final Channel channel;
     private final LogAppender appender;
     private final LinkFeed requestBuilder;
     private final GrpcServerMetrics metrics;
     private final String follower;
-    private final Queue<CompletableFuture<Long>> pendingTermQueries = new ArrayDeque<>();
-    private volatile @Nullable PendingAppend pendingAppend;
+    private final Queue<TermQuery> pendingTermQueries = new ArrayDeque<>();
+    private final PendingAppends pendingAppends = new PendingAppends();
+    private final RoundTripTime roundTrip = new RoundTripTime();
+    private long nextProbeNanos = System.nanoTime();
+    private volatile long lastSeenCommitIndex = RaftLog.INVALID_LOG_INDEX;
+    private volatile long lastCommitNanos = System.nanoTime();
+
+    /** Omits notices that were sent behind an append, because followers of earlier releases may ignore those. */
     private volatile long lastSentCommitIndex = RaftLog.INVALID_LOG_INDEX;
+
     private volatile boolean receivedReply;
     private volatile boolean closed;
 
-    private record PendingAppend(long sentNanos, Timekeeper.Context timer) {}
+    private record TermQuery(long sentNanos, CompletableFuture<Long> term) {}
 
     private interface IoTask {
         void run() throws IOException;
@@ -67,29 +84,48 @@ final class LeaderEnd extends LinkEnd {
         return receivedReply;
     }
 
-    /** How long the append in flight has waited; empty if there is none. */
+    /** How long the oldest append in flight has waited; empty if there is none. */
     OptionalLong pendingAppendNanos() {
-        PendingAppend append = pendingAppend;
-        return append == null ? OptionalLong.empty() : OptionalLong.of(System.nanoTime() - append.sentNanos());
+        return pendingAppends.longestWaitNanos();
     }
 
-    void sendEntries() {
+    NetworkDelays delays() {
+        long roundTripNanos = roundTrip.nanos();
+        return new NetworkDelays(
+                roundTripNanos, Math.max(0, pendingAppendNanos().orElse(0) - roundTripNanos));
+    }
+
+    /** Sends any new entries, and a new commit index unless the next append is likely to carry it soon. */
+    void onLogChanged() {
         if (hasEntriesToSend()) {
-            runOnEventLoop(this::sendEntriesNow);
+            runOnEventLoop(this::sendEntries);
+        }
+        long commitIndex = requestBuilder.commitIndex();
+        if (commitIndex > lastSeenCommitIndex) {
+            long nowNanos = System.nanoTime();
+            if (roundTrip.nanos() >= DISTANT_NANOS || nowNanos - lastCommitNanos >= FREQUENT_COMMITS_NANOS) {
+                runOnEventLoop(this::sendCommitNotice);
+            }
+            lastSeenCommitIndex = commitIndex;
+            lastCommitNanos = nowNanos;
         }
     }
 
     void sendHeartbeat() {
-        runOnEventLoop(() -> send(Frames.APPEND));
+        runOnEventLoop(() -> {
+            if (pendingAppends.isEmpty() && !hasEnded()) {
+                sendAppend();
+            }
+        });
     }
 
     /** Sends the commit index if it has advanced. Returns false if an append is in flight. */
     boolean sendCommit() {
-        if (pendingAppend != null) {
+        if (!pendingAppends.isEmpty()) {
             return false;
         }
         if (lastSentCommitIndex < requestBuilder.commitIndex()) {
-            runOnEventLoop(() -> send(Frames.COMMIT));
+            runOnEventLoop(this::sendCommitNotice);
         }
         return true;
     }
@@ -97,15 +133,19 @@ final class LeaderEnd extends LinkEnd {
     /** Queries the follower's current term; fails if the link closes. */
     CompletableFuture<Long> currentTerm() {
         CompletableFuture<Long> term = new CompletableFuture<>();
-        runOnEventLoop(() -> {
-            pendingTermQueries.add(term);
-            if (!hasEnded()) {
-                Frames.send(channel, Frames.allocate(channel, Frames.TERM, 0));
-            } else {
-                failTermQueries();
-            }
-        });
+        runOnEventLoop(() -> sendTermQuery(term));
         return term;
+    }
+
+    private void sendTermQuery(CompletableFuture<Long> term) {
+        long nowNanos = System.nanoTime();
+        nextProbeNanos = nowNanos + PROBE_INTERVAL_NANOS;
+        pendingTermQueries.add(new TermQuery(nowNanos, term));
+        if (!hasEnded()) {
+            Frames.send(channel, Frames.allocate(channel, Frames.TERM, 0));
+        } else {
+            failTermQueries();
+        }
     }
 
     /** Closes the link. Nothing more is sent, and further replies are ignored. */
@@ -118,52 +158,61 @@ final class LeaderEnd extends LinkEnd {
     }
 
     private boolean hasEntriesToSend() {
-        return pendingAppend == null && requestBuilder.hasEntries();
+        return !pendingAppends.isFull() && requestBuilder.hasEntries();
     }
 
-    private void sendEntriesNow() throws IOException {
-        if (hasEntriesToSend()) {
-            send(Frames.APPEND);
+    private void sendEntries() throws IOException {
+        while (!hasEnded() && hasEntriesToSend()) {
+            if (System.nanoTime() - nextProbeNanos >= 0) {
+                sendTermQuery(new CompletableFuture<>());
+            }
+            sendAppend();
         }
     }
 
-    /** Sends the next entries, or a frame of {@code kindIfEmpty} if there are none. */
-    private void send(byte kindIfEmpty) throws IOException {
-        if (pendingAppend != null || hasEnded()) {
-            return;
-        }
+    /** Sends the next entries, or a heartbeat if there are none. */
+    private void sendAppend() throws IOException {
         AppendEntriesRequestProto request = requestBuilder.nextRequest();
         boolean heartbeat = request.getEntriesCount() == 0;
-        byte kind = heartbeat ? kindIfEmpty : Frames.APPEND;
-        if (kind == Frames.APPEND) {
-            pendingAppend = new PendingAppend(
-                    System.nanoTime(),
-                    metrics.getGrpcLogAppenderLatencyTimer(follower, heartbeat).time());
-            metrics.onRequestCreate(heartbeat);
-        }
+        pendingAppends.add(
+                request,
+                metrics.getGrpcLogAppenderLatencyTimer(follower, heartbeat).time());
+        metrics.onRequestCreate(heartbeat);
         lastSentCommitIndex = request.getLeaderCommit();
-        Frames.send(channel, kind, request);
+        Frames.send(channel, Frames.APPEND, request);
+    }
+
+    private void sendCommitNotice() throws IOException {
+        if (hasEnded() || lastSentCommitIndex >= requestBuilder.commitIndex()) {
+            return;
+        }
+        AppendEntriesRequestProto notice = requestBuilder.commitNotice();
+        if (pendingAppends.isEmpty()) {
+            lastSentCommitIndex = notice.getLeaderCommit();
+        }
+        Frames.send(channel, Frames.COMMIT, notice);
     }
 
     @Override
     void onFrame(ChannelHandlerContext context, byte kind, ByteBuf body) throws IOException {
-        PendingAppend append = pendingAppend;
         if (hasEnded()) {
             return;
         }
         if (kind == Frames.TERM) {
             long term = body.readLong();
-            pendingTermQueries.remove().complete(term);
-        } else if (kind == Frames.APPEND && append != null) {
+            TermQuery query = pendingTermQueries.remove();
+            long nowNanos = System.nanoTime();
+            roundTrip.record(nowNanos - query.sentNanos(), nowNanos);
+            query.term().complete(term);
+        } else if (kind == Frames.APPEND) {
             AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(ByteBufUtil.getBytes(body));
+            pendingAppends.remove(reply);
             requestBuilder.onReply(reply);
             receivedReply = true;
-            pendingAppend = null;
-            append.timer().stop();
             metrics.onRequestSuccess(follower, reply.getIsHearbeat());
-            sendEntriesNow();
+            sendEntries();
         } else {
-            throw new IOException("a reply of kind " + kind + " to no request");
+            throw new IOException("a reply of unknown kind " + kind);
         }
     }
 
@@ -179,6 +228,7 @@ final class LeaderEnd extends LinkEnd {
         while (!pendingTermQueries.isEmpty()) {
             pendingTermQueries
                     .remove()
+                    .term()
                     .completeExceptionally(new IOException("the link to " + follower + " has ended"));
         }
     }

@@ -23,13 +23,14 @@ final class LinkFeed {
     static final int BATCH_BYTES = 1 << 20;
 
     /** Older entries may have to be read from disk, which would block the event loop that all links share. */
-    private static final int LAG_ENTRIES_MAX = 64;
+    static final int LAG_ENTRIES_MAX = 64;
 
     private final LogAppender appender;
     private final FollowerInfo follower;
     private final RaftLog log;
     private final AppendEntriesRequestProto header;
-    private boolean isFirstRequest = true;
+    private long requestCount;
+    private volatile long lastSentIndex = RaftLog.INVALID_LOG_INDEX;
 
     LinkFeed(LogAppender appender) {
         this.appender = appender;
@@ -40,22 +41,23 @@ final class LinkFeed {
                 .build();
     }
 
-    /** Returns true if the follower has acknowledged everything sent to it and lags only slightly. */
+    /** Returns true if the follower has acknowledged an entry in this term and lags only slightly. */
     static boolean isUpToDate(LogAppender appender) {
         FollowerInfo follower = appender.getFollower();
         return follower.getMatchIndex() >= 0
-                && follower.getNextIndex() == follower.getMatchIndex() + 1
-                && lag(appender) <= LAG_ENTRIES_MAX
+                && follower.getNextIndex() > follower.getMatchIndex()
+                && appender.getRaftLog().getNextIndex() - follower.getMatchIndex() - 1 <= LAG_ENTRIES_MAX
                 && !appender.getLeaderState().isFollowerBootstrapping(follower);
     }
 
-    private static long lag(LogAppender appender) {
-        return appender.getRaftLog().getNextIndex() - appender.getFollower().getMatchIndex() - 1;
+    /** Returns the index of the first entry that has been sent neither on this link nor over gRPC. */
+    private long nextIndex() {
+        return Math.max(lastSentIndex + 1, follower.getNextIndex());
     }
 
-    /** Returns true if the follower lacks entries. May be called on any thread. */
+    /** Returns true if there are unsent entries. May be called on any thread. */
     boolean hasEntries() {
-        return lag(appender) > 0;
+        return nextIndex() < log.getNextIndex();
     }
 
     /** Returns the leader's commit index. May be called on any thread. */
@@ -63,16 +65,30 @@ final class LinkFeed {
         return log.getLastCommittedIndex();
     }
 
-    /** Returns a request with the entries that the follower lacks, or a heartbeat if there are none. */
+    /** Returns a request with the unsent entries, or a heartbeat if there are none. */
     AppendEntriesRequestProto nextRequest() throws IOException {
-        long index = follower.getMatchIndex() + 1;
-        long logEndIndex = log.getNextIndex();
-        @Nullable TermIndex previous = appender.getPrevious(index);
-        if (previous == null || logEndIndex - index > LAG_ENTRIES_MAX) {
+        long index = nextIndex();
+        AppendEntriesRequestProto request = request(index, log.getNextIndex());
+        lastSentIndex = index + request.getEntriesCount() - 1;
+        return request;
+    }
+
+    /** Returns a heartbeat with the commit index, which does not depend on later entries that are still in flight. */
+    AppendEntriesRequestProto commitNotice() throws IOException {
+        long index = Math.min(nextIndex(), Math.max(commitIndex(), follower.getMatchIndex()) + 1);
+        return request(index, index);
+    }
+
+    /** Returns a request with as many of the entries in {@code [firstIndex, endIndex)} as fit. */
+    private AppendEntriesRequestProto request(long firstIndex, long endIndex) throws IOException {
+        @Nullable TermIndex previous = appender.getPrevious(firstIndex);
+        if (previous == null || endIndex - firstIndex > LAG_ENTRIES_MAX) {
             throw new IOException("the follower is too far behind");
         }
         AppendEntriesRequestProto.Builder request = header.toBuilder().setPreviousLog(previous.toProto());
-        for (int bytes = 0; index < logEndIndex && bytes < BATCH_BYTES; index++) {
+        request.getServerRequestBuilder().setCallId(++requestCount);
+        long index = firstIndex;
+        for (int bytes = 0; index < endIndex && bytes < BATCH_BYTES; index++) {
             @Nullable LogEntryProto entry = log.get(index);
             if (entry == null) {
                 throw new IOException("the log no longer has entry " + index);
@@ -81,11 +97,10 @@ final class LinkFeed {
             bytes += entry.getSerializedSize();
         }
         request.setLeaderCommit(Math.min(commitIndex(), index - 1));
-        if (isFirstRequest) {
+        if (requestCount == 1) {
             // The first request carries the last index that the follower acknowledged, so that the follower can detect
             // that it has lost data. Once is enough, because it cannot lose entries while the connection lasts.
-            isFirstRequest = false;
-            AcknowledgedIndex.writeTo(request, Math.min(commitIndex(), previous.getIndex()));
+            AcknowledgedIndex.writeTo(request, Math.min(commitIndex(), follower.getMatchIndex()));
         }
         // Check the term after reading the entries. If a later term has begun, they may have come from another leader.
         if (!appender.isRunning() || appender.getServer().getInfo().getCurrentTerm() != header.getLeaderTerm()) {
@@ -103,8 +118,11 @@ final class LinkFeed {
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
             throw new IOException("the follower has answered " + reply.getResult());
         }
-        if (follower.updateMatchIndex(reply.getMatchIndex())) {
-            follower.updateNextIndex(reply.getMatchIndex() + 1);
+        // A follower has stored every entry that it has committed. Its replies for them may have been lost with an
+        // earlier link, and it refuses to append committed entries again.
+        long storedIndex = Math.max(reply.getMatchIndex(), Math.min(reply.getFollowerCommit(), commitIndex()));
+        if (follower.updateMatchIndex(storedIndex)) {
+            follower.updateNextIndex(storedIndex + 1);
             appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
         follower.updateLastRpcResponseTime();

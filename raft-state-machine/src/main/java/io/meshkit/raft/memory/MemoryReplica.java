@@ -22,6 +22,7 @@ import io.meshkit.raft.ReplicaErrors;
 import io.meshkit.raft.ReplicaStatus;
 import io.meshkit.raft.StateFunction;
 import io.meshkit.raft.Sweeper;
+import io.meshkit.raft.pacing.Pacer;
 import io.meshkit.raft.writes.EntryLog;
 import io.meshkit.raft.writes.Proposer;
 import io.meshkit.storage.OrderedStore;
@@ -86,7 +87,8 @@ public final class MemoryReplica implements Replica {
         // Each start of the replica begins a new term.
         this.term = lastApplied.term() + 1;
         this.progress = new ApplyProgress(lastApplied, state.revision(store), executor);
-        this.proposer = new Proposer(new ImmediateCommitLog(), limits, wallClockMs, System::nanoTime, executor);
+        this.proposer =
+                new Proposer(new ImmediateCommitLog(), limits, Pacer.fixed(1), wallClockMs, System::nanoTime, executor);
         // The sweeper periodically fails the proposals and waiters whose deadline has passed.
         this.sweeper = new Sweeper(
                 "sweeper-" + self.id(), System::nanoTime, () -> false, List.of(proposer::sweep, progress::sweep));

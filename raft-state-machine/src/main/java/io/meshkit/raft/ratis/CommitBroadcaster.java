@@ -4,13 +4,16 @@ import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.FollowerProgress;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.link.FollowerLink;
+import io.meshkit.raft.pacing.NetworkDelays;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -21,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * index to followers when no append will carry it soon.
  *
  * <p>A follower normally learns of a commit from the next append or heartbeat. On an idle log that takes up to half an
- * election timeout, and its reads and watches would lag as long. While entries are being replicated, nothing extra is
- * sent. Thread-safe.
+ * election timeout, and its reads and watches would lag as long. While entries are being replicated, this class sends
+ * nothing. Thread-safe.
  */
 final class CommitBroadcaster {
     /** A follower that has not answered for this long gets no extra heartbeat: it may be down. */
@@ -37,10 +40,7 @@ final class CommitBroadcaster {
     void add(LinkAwareAppender appender) {
         for (LinkAwareAppender oldAppender : appenders) {
             if (!oldAppender.isRunning()) {
-                earlierAcknowledgements.merge(
-                        new NodeId(oldAppender.getFollowerId().toString()),
-                        oldAppender.acknowledged(),
-                        Acknowledgement::max);
+                earlierAcknowledgements.merge(oldAppender.member(), oldAppender.acknowledged(), Acknowledgement::max);
                 appenders.remove(oldAppender);
             }
         }
@@ -50,7 +50,7 @@ final class CommitBroadcaster {
     /** Returns the last committed entry that the member has acknowledged to this process, in any term. */
     Acknowledgement acknowledgedBy(NodeId member) {
         return appenders.stream()
-                .filter(appender -> appender.getFollowerId().toString().equals(member.value()))
+                .filter(appender -> appender.member().equals(member))
                 .map(LinkAwareAppender::acknowledged)
                 .reduce(Acknowledgement.NONE, Acknowledgement::max)
                 .max(earlierAcknowledgements.getOrDefault(member, Acknowledgement.NONE));
@@ -74,7 +74,7 @@ final class CommitBroadcaster {
      */
     Optional<FollowerLink> link(NodeId member) {
         for (LinkAwareAppender appender : appenders) {
-            if (appender.getFollowerId().toString().equals(member.value()) && appender.isRunning()) {
+            if (appender.member().equals(member) && appender.isRunning()) {
                 return Optional.of(appender.link());
             }
         }
@@ -90,6 +90,33 @@ final class CommitBroadcaster {
         }
     }
 
+    /** Returns the delays that the links have measured. Takes no lock. */
+    NetworkDelays delays(Set<NodeId> voters) {
+        List<Long> roundTrips = new ArrayList<>();
+        long backlogNanos = 0;
+        for (LinkAwareAppender appender : appenders) {
+            if (!isResponsive(appender)) {
+                continue;
+            }
+            NetworkDelays delays = appender.link().delays().orElse(null);
+            if (delays != null) {
+                backlogNanos = Math.max(backlogNanos, delays.backlogNanos());
+                if (voters.contains(appender.member())) {
+                    roundTrips.add(delays.roundTripNanos());
+                }
+            } else if (appender.link().isCatchingUp()) {
+                // Each entry costs a sync, so the follower catches up sooner if there are fewer of them.
+                return NetworkDelays.NONE;
+            }
+        }
+        int followersNeeded = voters.size() / 2;
+        if (followersNeeded == 0 || roundTrips.size() < followersNeeded) {
+            return NetworkDelays.NONE;
+        }
+        Collections.sort(roundTrips);
+        return new NetworkDelays(roundTrips.get(followersNeeded - 1), backlogNanos);
+    }
+
     long linksInUse() {
         return appenders.stream().filter(appender -> appender.link().isInUse()).count();
     }
@@ -100,10 +127,12 @@ final class CommitBroadcaster {
     }
 
     private static boolean needsCommitIndex(LinkAwareAppender appender, long commitIndex) {
-        FollowerInfo follower = appender.getFollower();
-        return follower.getCommitIndex() < commitIndex
-                && appender.isRunning()
-                && follower.getLastRpcResponseTime().elapsedTimeMs() < UNRESPONSIVE_AFTER_MS;
+        return appender.getFollower().getCommitIndex() < commitIndex && isResponsive(appender);
+    }
+
+    private static boolean isResponsive(LinkAwareAppender appender) {
+        return appender.isRunning()
+                && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < UNRESPONSIVE_AFTER_MS;
     }
 
     /**

@@ -1,15 +1,18 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.raft.Acknowledgement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a follower's incoming appends to Ratis one at a time across all connections, each after the previous one is on
@@ -25,6 +28,12 @@ final class FollowerAppends {
     private final AcknowledgementTracker acknowledgements;
     private final Executor executor;
     private volatile CompletableFuture<Boolean> lastAppend = CompletableFuture.completedFuture(true);
+
+    /** The last entry that an append has stored, with the term of the leader that sent it. */
+    private volatile Acknowledgement lastStored = Acknowledgement.NONE;
+
+    /** The latest heartbeat whose commit index could not be used, because its previous entry was not stored yet. */
+    private final AtomicReference<@Nullable AppendEntriesRequestProto> deferredHeartbeat = new AtomicReference<>();
 
     FollowerAppends(
             RaftServer server,
@@ -42,12 +51,7 @@ final class FollowerAppends {
     /** Appends the entries, and completes when they and the term that the reply depends on are on disk. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
         if (request.getEntriesCount() == 0) {
-            // A heartbeat skips the queue. The entry that it names as previous may still be queued, so that reference
-            // is removed; Ratis would otherwise report a gap.
-            return appendNow(
-                    lastAppend.isDone()
-                            ? request
-                            : request.toBuilder().clearPreviousLog().build());
+            return heartbeat(request);
         }
         CompletableFuture<Boolean> thisAppend = new CompletableFuture<>();
         CompletableFuture<Boolean> previousAppend;
@@ -58,7 +62,40 @@ final class FollowerAppends {
         return (previousAppend.isDone()
                         ? appendNow(request)
                         : previousAppend.thenComposeAsync(done -> appendNow(request), executor))
-                .whenComplete((reply, failure) -> thisAppend.complete(true));
+                .whenComplete((reply, failure) -> {
+                    thisAppend.complete(true);
+                    if (failure == null && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+                        onStored(new Acknowledgement(request.getLeaderTerm(), reply.getMatchIndex()));
+                    }
+                });
+    }
+
+    /** Passes a heartbeat to Ratis without waiting for the appends in the queue. */
+    private CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
+        if (lastAppend.isDone() || followsStoredEntry(request)) {
+            return appendNow(request);
+        }
+        // The entry that it names as previous may still be queued, and Ratis would report a gap. Without that
+        // reference, the heartbeat commits nothing.
+        deferredHeartbeat.set(request);
+        return appendNow(request.toBuilder().clearPreviousLog().build());
+    }
+
+    private boolean followsStoredEntry(AppendEntriesRequestProto heartbeat) {
+        Acknowledgement stored = lastStored;
+        return heartbeat.getLeaderTerm() == stored.term()
+                && heartbeat.getPreviousLog().getIndex() <= stored.index();
+    }
+
+    private void onStored(Acknowledgement stored) {
+        lastStored = stored;
+        AppendEntriesRequestProto heartbeat = deferredHeartbeat.get();
+        if (heartbeat != null && followsStoredEntry(heartbeat) && deferredHeartbeat.compareAndSet(heartbeat, null)) {
+            // The heartbeat has had its reply. If it fails now, a later request brings the commit index.
+            executor.execute(() -> {
+                var unused = appendNow(heartbeat);
+            });
+        }
     }
 
     /** Reads the term under Ratis's lock, so that it reflects any vote that has already been granted. */

@@ -1,6 +1,7 @@
 package io.meshkit.raft.ratis;
 
 import io.meshkit.raft.Acknowledgement;
+import io.meshkit.raft.NodeId;
 import io.meshkit.raft.health.LogReadFailures;
 import io.meshkit.raft.link.AcknowledgedIndex;
 import io.meshkit.raft.link.FollowerLink;
@@ -27,6 +28,7 @@ final class LinkAwareAppender extends GrpcLogAppender {
     private final FollowerLink link;
     private final LogReadFailures readFailures;
     private final long term;
+    private final NodeId member;
 
     /**
      * The last commit index seen in this appender's term. The commit index of a later term is ignored, because it may
@@ -42,6 +44,7 @@ final class LinkAwareAppender extends GrpcLogAppender {
             LogReadFailures readFailures) {
         super(server, state, follower);
         this.readFailures = readFailures;
+        member = new NodeId(follower.getId().toString());
         link = new FollowerLink(links, this);
         term = server.getInfo().getCurrentTerm();
     }
@@ -57,6 +60,10 @@ final class LinkAwareAppender extends GrpcLogAppender {
         if (commitIndex > commitIndexInTerm && getServer().getInfo().getCurrentTerm() == term) {
             commitIndexInTerm = commitIndex;
         }
+    }
+
+    NodeId member() {
+        return member;
     }
 
     long term() {
@@ -97,7 +104,7 @@ final class LinkAwareAppender extends GrpcLogAppender {
 
     @Override
     public boolean hasAppendEntries() {
-        return !link.isInUse() && super.hasAppendEntries();
+        return !link.replacesGrpc() && super.hasAppendEntries();
     }
 
     @Override
@@ -111,7 +118,7 @@ final class LinkAwareAppender extends GrpcLogAppender {
     public void notifyLogAppender() {
         observeCommit();
         if (link.isInUse()) {
-            link.sendEntries();
+            link.onLogChanged();
         } else if (!isRunning() || shouldSendAppendEntries()) {
             super.notifyLogAppender();
         }
@@ -136,7 +143,7 @@ final class LinkAwareAppender extends GrpcLogAppender {
             resetHeartbeatTrigger();
             return null;
         }
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || link.isInUse());
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || link.replacesGrpc());
         return request == null
                 ? null
                 : AcknowledgedIndex.writeTo(request.toBuilder(), acknowledged().index())

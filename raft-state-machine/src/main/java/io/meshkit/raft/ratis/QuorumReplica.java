@@ -10,6 +10,7 @@ import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaDependencies;
@@ -23,6 +24,8 @@ import io.meshkit.raft.health.DiskReport;
 import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.raft.log.LogFiles;
+import io.meshkit.raft.pacing.AdaptivePacer;
+import io.meshkit.raft.pacing.Pacer;
 import io.meshkit.raft.reads.ReadBarrier;
 import io.meshkit.raft.writes.Proposer;
 import io.meshkit.storage.CorruptionException;
@@ -96,6 +99,7 @@ public final class QuorumReplica implements RatisReplica {
         this.proposer = new Proposer(
                 new RatisEntryLog(division, core.proposedEntries(), core.logThread(), this::wakeSweeper),
                 config.limits(),
+                entryPacer(),
                 dependencies.wallClockMs(),
                 System::nanoTime,
                 core.executor());
@@ -103,6 +107,7 @@ public final class QuorumReplica implements RatisReplica {
                 config.self(),
                 leadership,
                 this::queryTerm,
+                AdaptivePacer.forReadRounds(),
                 config.timeouts().readRound().toMillis(),
                 System::nanoTime,
                 core.executor());
@@ -147,6 +152,14 @@ public final class QuorumReplica implements RatisReplica {
                         now -> isCommitBroadcastDone = core.broadcaster().broadcast(division),
                         now -> core.leaderSignal().observe(leadership.leader())));
         core.diskMonitor().start(admin);
+    }
+
+    private Pacer entryPacer() {
+        int configuredMax = config.limits().entriesInFlightMax();
+        return configuredMax == RaftLimits.ADAPTIVE
+                ? AdaptivePacer.forLogEntries(
+                        () -> core.broadcaster().delays(leadership.voters().getFirst()))
+                : Pacer.fixed(configuredMax);
     }
 
     /**
@@ -368,6 +381,18 @@ public final class QuorumReplica implements RatisReplica {
     }
 
     @Override
+    public CompletableFuture<Long> readIndexFor(NodeId follower, long followerTerm, long deadlineMs) {
+        CompletableFuture<Long> index = readBarrier.readIndexFor(follower, followerTerm, deadlineMs);
+        wakeSweeper();
+        return index;
+    }
+
+    @Override
+    public int entriesInFlightLimit() {
+        return proposer.entriesInFlightLimit();
+    }
+
+    @Override
     public CompletableFuture<Void> awaitApplied(long index, long deadlineMs) {
         return core.progress().awaitApplied(index, deadlineMs);
     }
@@ -481,6 +506,7 @@ public final class QuorumReplica implements RatisReplica {
     public Map<String, Number> metrics() {
         Map<String, Number> metrics = RatisMetrics.collect(config.self());
         metrics.put("replica.proposals_queued", proposer.queuedCount());
+        metrics.put("replica.entries_in_flight_limit", entriesInFlightLimit());
         metrics.put("replica.read_rounds", readBarrier.rounds());
         metrics.put("replica.early_elections", leaderWatch == null ? 0 : leaderWatch.elections());
         metrics.put("replica.handovers", core.diskMonitor().handovers());

@@ -5,6 +5,7 @@ import io.meshkit.raft.Deadlines;
 import io.meshkit.raft.MemberTerms;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaErrors;
+import io.meshkit.raft.pacing.Pacer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Because each request costs as much as several reads, a round first asks just enough voters for a majority. It asks
  * the rest only if one of them fails, disagrees or is silent for {@link #HEDGE_DELAY_MS}; that member is then asked last
- * in later rounds.
+ * in later rounds. If the network is slow enough for rounds to overlap, all voters are asked at once, so that the
+ * nearest majority decides.
  *
  * <p>Ratis's LINEARIZABLE option is not used: it skips the confirmation for an index that was confirmed once, and lets
  * reads join heartbeats sent before they arrived. Thread-safe.
@@ -46,13 +48,14 @@ public final class ReadBarrier {
     private final NodeId self;
     private final Leadership.Source source;
     private final MemberTerms peers;
+    private final Pacer pacer;
     private final long roundTimeoutMs;
     private final LongSupplier nanoTime;
     private final Executor executor;
 
     // Guarded by this.
-    private final SharedRounds<Read> reads = new SharedRounds<>();
-    private @Nullable Round runningRound;
+    private final SharedRounds<Read> reads;
+    private final List<Round> runningRounds = new ArrayList<>();
     private boolean closed;
     private long roundCount;
     /** The members that failed or were slow in a round, in the order of their last failure. */
@@ -62,12 +65,15 @@ public final class ReadBarrier {
             NodeId self,
             Leadership.Source source,
             MemberTerms peers,
+            Pacer pacer,
             long roundTimeoutMs,
             LongSupplier nanoTime,
             Executor executor) {
         this.self = self;
         this.source = source;
         this.peers = peers;
+        this.pacer = pacer;
+        this.reads = new SharedRounds<>(pacer, nanoTime);
         this.roundTimeoutMs = roundTimeoutMs;
         this.nanoTime = nanoTime;
         this.executor = executor;
@@ -76,52 +82,64 @@ public final class ReadBarrier {
     /** Returns a log index that covers every mutation acknowledged before this call. */
     public CompletableFuture<Long> readIndex(long deadlineMs) {
         Read read = new Read(new CompletableFuture<>(), Deadlines.after(nanoTime, deadlineMs));
-        Round round;
+        Optional<Round> round;
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(source.notLeaderError());
             }
-            // False means that a round is running; this read then waits for the next one.
-            if (!reads.add(read)) {
-                return read.index();
-            }
+            reads.add(read);
             round = nextRound();
         }
-        start(round);
+        round.ifPresent(this::start);
         return read.index();
+    }
+
+    /**
+     * Returns a log index that covers every mutation acknowledged before the follower read its term. No round is needed
+     * if the follower and this leader are a majority, because both have then had that term after the read arrived.
+     */
+    public CompletableFuture<Long> readIndexFor(NodeId follower, long followerTerm, long deadlineMs) {
+        Leadership leadership;
+        try {
+            leadership = source.leadership();
+        } catch (RegistryException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        TermQuorum quorum = new TermQuorum(leadership.term(), leadership.voters());
+        quorum.recordTerm(self, leadership.term());
+        quorum.recordTerm(follower, followerTerm);
+        return quorum.verdict() == TermQuorum.Verdict.CONFIRMED
+                ? CompletableFuture.completedFuture(leadership.committedIndex())
+                : readIndex(deadlineMs);
     }
 
     /** Called periodically. Fails expired reads, queries more voters in a slow round, and ends a timed-out round. */
     public void sweep(long nowNanos) {
         List<Read> expiredReads;
-        Round timedOutRound = null;
-        Round slowRound = null;
+        List<Round> rounds;
         synchronized (this) {
-            if (runningRound == null) {
+            if (runningRounds.isEmpty()) {
                 return;
             }
             expiredReads = reads.removeIf(read -> read.deadlineNanos() - nowNanos <= 0);
-            long elapsedNanos = nowNanos - runningRound.startedNanos;
-            if (elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(roundTimeoutMs)) {
-                timedOutRound = runningRound;
-            } else if (elapsedNanos >= HEDGE_DELAY_NANOS) {
-                slowRound = runningRound;
-            }
+            rounds = List.copyOf(runningRounds);
         }
         fail(
                 expiredReads,
                 ReplicaErrors.deadlineNotApplied("time ran out while the leader's term was being confirmed"));
-        if (slowRound != null) {
-            slowRound.hedge();
-        }
-        if (timedOutRound != null) {
-            timedOutRound.end(ReplicaErrors.noQuorum(
-                    "a majority did not confirm this leader's term in " + roundTimeoutMs + " ms"));
+        for (Round round : rounds) {
+            long elapsedNanos = nowNanos - round.batch.startNanos();
+            if (elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(roundTimeoutMs)) {
+                round.end(ReplicaErrors.noQuorum(
+                        "a majority did not confirm this leader's term in " + roundTimeoutMs + " ms"));
+            } else if (elapsedNanos >= HEDGE_DELAY_NANOS) {
+                round.hedge();
+            }
         }
     }
 
     public void close() {
-        // Fails all reads, both those of the running round and those that wait for the next.
+        // Fails all reads, both those of the running rounds and those that wait for the next.
         List<Read> pendingReads;
         synchronized (this) {
             closed = true;
@@ -131,7 +149,7 @@ public final class ReadBarrier {
     }
 
     public synchronized boolean isIdle() {
-        return runningRound == null;
+        return runningRounds.isEmpty();
     }
 
     /** The number of rounds begun, for metrics and tests. */
@@ -139,11 +157,14 @@ public final class ReadBarrier {
         return roundCount;
     }
 
-    /** Must be called with the lock held. */
-    private Round nextRound() {
-        Round round = new Round(nanoTime.getAsLong());
-        runningRound = round;
-        roundCount++;
+    /** Returns a round for the waiting reads if one is due. The caller must start it. */
+    private synchronized Optional<Round> nextRound() {
+        Optional<Round> round =
+                reads.tryStart(() -> nextRound().ifPresent(this::start)).map(Round::new);
+        if (round.isPresent()) {
+            runningRounds.add(round.get());
+            roundCount++;
+        }
         return round;
     }
 
@@ -158,19 +179,16 @@ public final class ReadBarrier {
         round.queryTerm(leadership);
     }
 
-    /** Ends the running round and starts the next if reads wait for it; returns the reads to complete. */
-    private List<Read> finishRound() {
+    /** Ends the round and starts the next if one is due; returns the reads to complete. */
+    private List<Read> finishRound(Round round, boolean confirmed) {
         List<Read> readsToComplete;
-        Round followingRound;
+        Optional<Round> followingRound;
         synchronized (this) {
-            readsToComplete = reads.endRound();
-            runningRound = null;
-            // isRunning() is still true if reads arrived during the round that has just ended.
-            followingRound = reads.isRunning() ? nextRound() : null;
+            readsToComplete = reads.end(round.batch, confirmed);
+            runningRounds.remove(round);
+            followingRound = nextRound();
         }
-        if (followingRound != null) {
-            executor.execute(() -> start(followingRound));
-        }
+        followingRound.ifPresent(next -> executor.execute(() -> start(next)));
         return readsToComplete;
     }
 
@@ -199,7 +217,7 @@ public final class ReadBarrier {
 
     /** One confirmation of the term. */
     private final class Round {
-        private final long startedNanos;
+        private final SharedRounds.Batch<Read> batch;
 
         // Guarded by the round.
         private boolean finished;
@@ -210,14 +228,14 @@ public final class ReadBarrier {
         /** Asks a member for its term; set once the round's own term is known. */
         private Consumer<NodeId> termQuery = member -> {};
 
-        Round(long startedNanos) {
-            this.startedNanos = startedNanos;
+        Round(SharedRounds.Batch<Read> batch) {
+            this.batch = batch;
         }
 
         void queryTerm(Leadership leadership) {
             TermQuorum quorum = new TermQuorum(leadership.term(), leadership.voters());
             List<NodeId> orderedVoters = votersInQueryOrder(leadership.voters());
-            int neededCount = countNeeded(leadership, orderedVoters);
+            int neededCount = pacer.limit() > 1 ? orderedVoters.size() : countNeeded(leadership, orderedVoters);
             List<NodeId> initialMembers = orderedVoters.subList(0, neededCount);
             synchronized (this) {
                 termQuery = member -> queryTerm(leadership, quorum, member);
@@ -314,7 +332,7 @@ public final class ReadBarrier {
         }
 
         private void end(long index) {
-            List<Read> readsToComplete = close();
+            List<Read> readsToComplete = close(/* confirmed= */ true);
             if (!readsToComplete.isEmpty()) {
                 executor.execute(
                         () -> readsToComplete.forEach(read -> read.index().complete(index)));
@@ -322,21 +340,24 @@ public final class ReadBarrier {
         }
 
         private void end(RegistryException failure) {
-            List<Read> readsToComplete = close();
+            List<Read> readsToComplete = close(/* confirmed= */ false);
             if (!readsToComplete.isEmpty()) {
                 executor.execute(() -> fail(readsToComplete, failure));
             }
         }
 
         /** Ends the round once; returns the reads to complete. */
-        private List<Read> close() {
+        private List<Read> close(boolean confirmed) {
+            List<NodeId> slowerMembers;
             synchronized (this) {
                 if (finished) {
                     return List.of();
                 }
                 finished = true;
+                slowerMembers = confirmed ? List.copyOf(awaitedMembers) : List.of();
             }
-            return finishRound();
+            markLagging(slowerMembers);
+            return finishRound(this, confirmed);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.Deadlines;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.ReplicaErrors;
+import io.meshkit.raft.pacing.Pacer;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.LogEntry;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's write path: packs concurrent commands into Raft log entries (group commit).
  *
- * <p>A command is appended at once while fewer than {@code entriesInFlightMax} entries are being replicated; commands
- * that arrive meanwhile share the next entry. Concurrent callers thus share the cost of an entry, and a lone caller is
+ * <p>A command is appended at once if the {@link Pacer} allows another entry; otherwise it shares the next entry
+ * with the commands that arrive meanwhile. Concurrent callers thus share the cost of an entry, and a lone caller is
  * delayed only if it passes a linger time to wait for other commands.
  *
  * <p>The calling threads do the packing, one at a time: the thread that raises {@code packRequests} from zero packs
@@ -36,6 +37,7 @@ public final class Proposer {
     private final AtomicInteger packRequests = new AtomicInteger();
 
     // Guarded by this.
+    private final Pacer pacer;
     private final ProposalQueue queue;
     /** The proposals of each entry that is being replicated. A list keeps the order of completions deterministic. */
     private final List<List<Proposal>> inFlight = new ArrayList<>();
@@ -43,9 +45,15 @@ public final class Proposer {
     private boolean closed;
 
     public Proposer(
-            EntryLog log, RaftLimits limits, LongSupplier wallClockMs, LongSupplier nanoTime, Executor executor) {
+            EntryLog log,
+            RaftLimits limits,
+            Pacer pacer,
+            LongSupplier wallClockMs,
+            LongSupplier nanoTime,
+            Executor executor) {
         this.log = log;
         this.limits = limits;
+        this.pacer = pacer;
         this.wallClockMs = wallClockMs;
         this.nanoTime = nanoTime;
         this.executor = executor;
@@ -146,6 +154,11 @@ public final class Proposer {
         fail(queuedProposals, ReplicaErrors.noLeader("this node is shutting down", log.leader()));
     }
 
+    /** Returns how many entries may be in flight at present. */
+    public int entriesInFlightLimit() {
+        return pacer.limit();
+    }
+
     /** The number of waiting commands, for the metrics. */
     public synchronized int queuedCount() {
         return queue.size();
@@ -164,8 +177,8 @@ public final class Proposer {
             if (readiness == EntryLog.Readiness.NOT_LEADER) {
                 rejectedProposals = queue.removeAll();
             } else if (readiness == EntryLog.Readiness.READY
-                    && inFlight.size() < limits.entriesInFlightMax()
-                    && queue.isDue(nanoTime.getAsLong())) {
+                    && queue.isDue(nanoTime.getAsLong())
+                    && pacer.tryStart(inFlight.size(), this::packWaiting)) {
                 entry = queue.nextEntry(nanoTime.getAsLong(), expired);
                 if (!entry.isEmpty()) {
                     inFlight.add(entry);
@@ -188,15 +201,22 @@ public final class Proposer {
         for (Proposal proposal : proposals) {
             entry.addCommands(proposal.command());
         }
+        long startNanos = nanoTime.getAsLong();
         log.append(entry.build())
-                .whenCompleteAsync((outcomes, failure) -> complete(proposals, outcomes, failure), executor);
+                .whenCompleteAsync((outcomes, failure) -> complete(proposals, startNanos, outcomes, failure), executor);
     }
 
     private void complete(
-            List<Proposal> proposals, @Nullable List<CommandOutcome> outcomes, @Nullable Throwable failure) {
+            List<Proposal> proposals,
+            long startNanos,
+            @Nullable List<CommandOutcome> outcomes,
+            @Nullable Throwable failure) {
         boolean hasQueuedProposals;
         synchronized (this) {
             inFlight.removeIf(entry -> entry == proposals);
+            if (failure == null) {
+                pacer.recordDuration(nanoTime.getAsLong() - startNanos);
+            }
             hasQueuedProposals = !queue.isEmpty();
         }
         if (hasQueuedProposals) {

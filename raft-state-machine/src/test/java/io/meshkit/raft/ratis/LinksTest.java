@@ -9,8 +9,18 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestConfigs;
+import io.meshkit.raft.TestState;
+import io.meshkit.testing.Await;
+import io.meshkit.v1.CommandOutcome;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Links between members in one JVM: real Ratis, TLS and disks. */
 class LinksTest {
+    private static final int PIPELINED = 8;
+
     @TempDir
     Path root;
 
@@ -91,6 +103,70 @@ class LinksTest {
         quorum.put("d");
         quorum.requireSameState();
         assertThat(quorum.read(quorum.follower(), "b")).isEqualTo(1);
+    }
+
+    @Test
+    void pipelinedAppends_areAppliedOnce_whereverTheLinksBreak() throws Exception {
+        quorum.entriesInFlightMax = PIPELINED;
+        RatisReplica leader = startLinked();
+        for (int framesAccepted : List.of(Integer.MAX_VALUE, PIPELINED, 2 * PIPELINED)) {
+            quorum.awaitLinks(2);
+            String key = "k" + framesAccepted;
+            AtomicInteger frames = new AtomicInteger();
+            CompletableFuture<Boolean> released = new CompletableFuture<>();
+            passWhen(() -> !isOnLink() || (released.join() && frames.incrementAndGet() <= framesAccepted));
+            List<CompletableFuture<CommandOutcome>> writes = new ArrayList<>();
+            try {
+                for (int i = 0; i < PIPELINED; i++) {
+                    long sentBefore = appendsSent(leader);
+                    writes.add(leader.propose(TestState.set(key), DEADLINE_MS));
+                    Await.until("an append to each follower", () -> appendsSent(leader) >= sentBefore + 2);
+                }
+            } finally {
+                released.complete(true);
+            }
+            writes.forEach(CompletableFuture::join);
+            passWhen(() -> true);
+            quorum.requireSameState();
+            assertThat(quorum.read(quorum.follower(), key)).isEqualTo(PIPELINED);
+        }
+        // A transfer needs the leader to know that the follower has the whole log, although replies were lost.
+        quorum.handOver(quorum.follower());
+    }
+
+    /** Counts the appends with entries, on links and over gRPC. */
+    private static long appendsSent(RatisReplica leader) {
+        return leader.metrics().get("log_appender.num_requests").longValue();
+    }
+
+    @Test
+    void followerThatAlwaysHasAppendsInFlight_getsALink() throws Exception {
+        quorum.entriesInFlightMax = PIPELINED;
+        RatisReplica leader = startLinked();
+        // Every commit now needs the remaining follower, so the writers keep its pipeline full.
+        quorum.stop(quorum.follower().self());
+        passWhen(() -> !isOnLink());
+        quorum.awaitLinks(0);
+        AtomicBoolean linked = new AtomicBoolean();
+        List<Future<Boolean>> writers = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 2 * PIPELINED; i++) {
+                writers.add(threads.submit(() -> {
+                    while (!linked.get()) {
+                        leader.propose(TestState.set("b"), DEADLINE_MS).join();
+                    }
+                    return true;
+                }));
+            }
+            try {
+                passWhen(() -> true);
+                quorum.awaitLinks(1);
+            } finally {
+                linked.set(true);
+            }
+        }
+        assertThat(writers).allMatch(Future::resultNow);
+        quorum.requireSameState();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
+import io.meshkit.raft.pacing.Pacer;
 import io.meshkit.raft.reads.ReadBarrier;
 import io.meshkit.testing.Await;
 import java.io.IOException;
@@ -100,6 +101,7 @@ class StaleReadTest {
                 new NodeId(self.getId().toString()),
                 new RatisLeadership(self, new CommitBroadcaster(), logThread),
                 peers,
+                Pacer.fixed(1),
                 DEADLINE_MS,
                 System::nanoTime,
                 executor);

@@ -100,6 +100,9 @@ public final class TestQuorum implements AutoCloseable {
     /** Of members that are started from now on. */
     RaftTimeouts timeouts = TIMEOUTS;
 
+    /** The limit of members that are started from now on. */
+    int entriesInFlightMax = RaftLimits.ADAPTIVE;
+
     /** The feature level that members know which are started from now on. */
     int featureLevel = FeatureLevel.NEWEST;
 
@@ -155,7 +158,7 @@ public final class TestQuorum implements AutoCloseable {
                         limits.commandBytesMax(),
                         limits.entryCommandsMax(),
                         limits.entryBytesMax(),
-                        limits.entriesInFlightMax(),
+                        entriesInFlightMax,
                         limits.queueCommandsMax(),
                         limits.queueBytesMax(),
                         limits.logEntryBytesMax(),

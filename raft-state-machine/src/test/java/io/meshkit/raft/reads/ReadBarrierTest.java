@@ -32,7 +32,9 @@ class ReadBarrierTest {
     private final FakeSource source = new FakeSource();
     private final FakePeers peers = new FakePeers();
     private long nowNanos;
-    private final ReadBarrier barrier = new ReadBarrier(A, source, peers, 500, () -> nowNanos, Runnable::run);
+    private int roundsMax = 1;
+    private final ReadBarrier barrier =
+            new ReadBarrier(A, source, peers, () -> roundsMax, 500, () -> nowNanos, Runnable::run);
 
     @Test
     void majorityConfirmsTheTerm_answersTheIndexCapturedBefore() {
@@ -109,6 +111,63 @@ class ReadBarrierTest {
         peers.answer(B, 7);
         assertThat(second).isCompletedWithValue(20L);
         assertThat(third).isCompletedWithValue(20L);
+    }
+
+    @Test
+    void overlappingRounds_answerOnlyTheirOwnReads() {
+        roundsMax = 2;
+        CompletableFuture<Long> first = barrier.readIndex(1000);
+        CompletableFuture<Long> firstQuery = peers.last(B);
+        source.committedIndex = 20;
+        CompletableFuture<Long> second = barrier.readIndex(1000);
+        assertThat(peers.asked).containsExactly(B, C, B, C);
+
+        firstQuery.complete(7L);
+        assertThat(first).isCompletedWithValue(10L);
+        assertThat(second).isNotDone();
+        peers.answer(B, 8);
+        peers.answer(C, 8);
+        assertThat(failureOf(second).code()).isEqualTo(ErrorCode.NO_LEADER);
+        assertThat(barrier.isIdle()).isTrue();
+    }
+
+    @Test
+    void overlappingRounds_allTimeOut() {
+        roundsMax = 2;
+        List<CompletableFuture<Long>> reads = List.of(barrier.readIndex(9000), barrier.readIndex(9000));
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(501);
+        barrier.sweep(nowNanos);
+        assertThat(reads).allMatch(read -> failureOf(read).code() == ErrorCode.NO_QUORUM);
+    }
+
+    @Test
+    void nearestMember_isAskedAloneOnceRoundsStopOverlapping() {
+        roundsMax = 2;
+        barrier.readIndex(1000);
+        peers.answer(C, 7);
+        roundsMax = 1;
+        barrier.readIndex(1000);
+        assertThat(peers.asked).containsExactly(B, C, C);
+    }
+
+    @Test
+    void followerThatCompletesAMajority_needsNoRound() {
+        assertThat(barrier.readIndexFor(B, 7, 1000)).isCompletedWithValue(10L);
+        assertThat(peers.asked).isEmpty();
+        source.leads = false;
+        assertThat(failureOf(barrier.readIndexFor(B, 7, 1000)).code()).isEqualTo(ErrorCode.NO_LEADER);
+    }
+
+    @Test
+    void followerThatCompletesNoMajority_needsARound() {
+        assertThat(barrier.readIndexFor(B, 8, 1000)).as("a newer term").isNotDone();
+        assertThat(barrier.readIndexFor(B, 0, 1000)).as("an earlier release").isNotDone();
+        assertThat(barrier.readIndexFor(D, 7, 1000)).as("not a voter").isNotDone();
+        assertThat(barrier.readIndexFor(A, 7, 1000)).as("the leader itself").isNotDone();
+        source.voters = List.of(Set.of(A, B, C, D, E));
+        assertThat(barrier.readIndexFor(B, 7, 1000)).as("five voters").isNotDone();
+        source.voters = List.of(Set.of(A, B, C), Set.of(A, C, D));
+        assertThat(barrier.readIndexFor(B, 7, 1000)).as("two configurations").isNotDone();
     }
 
     @Test

@@ -2,75 +2,61 @@ package io.meshkit.raft.reads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashSet;
+import io.meshkit.raft.pacing.Pacer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 class SharedRoundsProperties {
     enum Step {
         ARRIVE,
-        END,
+        END_OLDEST,
+        END_NEWEST,
         LEAVE
     }
 
     @Property(seed = "1")
-    void caller_isAnsweredOnce_byTheFirstRoundThatStartsAfterItsArrival(@ForAll @Size(max = 60) List<Step> steps) {
-        Owner owner = new Owner();
+    void caller_isAnsweredOnce_byTheFirstRoundThatStartsAfterItsArrival(
+            @ForAll @Size(max = 60) List<Step> steps, @ForAll @IntRange(min = 1, max = 3) int limit) {
+        SharedRounds<Integer> rounds = new SharedRounds<>(Pacer.fixed(limit), () -> 0);
+        LinkedHashMap<SharedRounds.Batch<Integer>, List<Integer>> running = new LinkedHashMap<>();
+        List<Integer> waiting = new ArrayList<>();
+        int callers = 0;
         for (Step step : steps) {
             switch (step) {
-                case ARRIVE -> owner.arrive();
-                case END -> owner.end();
-                case LEAVE -> owner.oddLeave();
+                case ARRIVE -> {
+                    rounds.add(++callers);
+                    waiting.add(callers);
+                }
+                case END_OLDEST, END_NEWEST -> {
+                    var round = step == Step.END_OLDEST ? running.pollFirstEntry() : running.pollLastEntry();
+                    if (round != null) {
+                        assertThat(rounds.end(round.getKey(), /* succeeded= */ true))
+                                .isEqualTo(round.getValue());
+                    }
+                }
+                case LEAVE -> {
+                    Predicate<Integer> isOdd = caller -> caller % 2 == 1;
+                    List<Integer> pending = new ArrayList<>(waiting);
+                    running.values().forEach(pending::addAll);
+                    assertThat(rounds.removeIf(isOdd))
+                            .containsExactlyInAnyOrderElementsOf(
+                                    pending.stream().filter(isOdd).toList());
+                    waiting.removeIf(isOdd);
+                    running.values().forEach(round -> round.removeIf(isOdd));
+                }
             }
-            assertThat(owner.rounds.isRunning()).isEqualTo(owner.started != 0);
-        }
-        // The running round, and the one that may wait.
-        owner.end();
-        owner.end();
-        assertThat(owner.pending).isEmpty();
-    }
-
-    /** Runs the rounds; callers are the moments of their arrival. */
-    private static final class Owner {
-        private final SharedRounds<Integer> rounds = new SharedRounds<>();
-        private final Set<Integer> pending = new HashSet<>();
-        private int now;
-        /** When the running round started; 0 if none runs. */
-        private int started;
-
-        void arrive() {
-            int caller = ++now;
-            pending.add(caller);
-            boolean mustStart = rounds.add(caller);
-            assertThat(mustStart).isEqualTo(started == 0);
-            if (mustStart) {
-                started = ++now;
+            var started = rounds.tryStart(() -> {});
+            assertThat(started.isPresent()).isEqualTo(!waiting.isEmpty() && running.size() < limit);
+            if (started.isPresent()) {
+                running.put(started.get(), new ArrayList<>(waiting));
+                waiting.clear();
             }
-        }
-
-        void end() {
-            if (started == 0) {
-                return;
-            }
-            int start = started;
-            List<Integer> answered = rounds.endRound();
-            assertThat(answered).allMatch(caller -> caller < start);
-            leave(answered);
-            assertThat(pending).allMatch(caller -> caller > start);
-            started = rounds.isRunning() ? ++now : 0;
-        }
-
-        void oddLeave() {
-            leave(rounds.removeIf(caller -> caller % 2 == 1));
-            assertThat(pending).allMatch(caller -> caller % 2 == 0);
-        }
-
-        private void leave(List<Integer> callers) {
-            assertThat(callers).doesNotHaveDuplicates().allMatch(pending::contains);
-            callers.forEach(pending::remove);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.TestState;
+import io.meshkit.raft.pacing.Pacer;
 import io.meshkit.raft.ratis.TestQuorum;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -26,7 +27,8 @@ class ProposerTest {
     private final FakeLog log = new FakeLog();
     private long nowNanos;
     private final RaftLimits limits = new RaftLimits(1000, 4, 2000, 2, 10, 5000, 4 << 20, 0);
-    private final Proposer proposer = new Proposer(log, limits, () -> 77, () -> nowNanos, Runnable::run);
+    private final Proposer proposer =
+            new Proposer(log, limits, Pacer.fixed(2), () -> 77, () -> nowNanos, Runnable::run);
 
     @Test
     void loneCommand_goesAtOnceWithTheLeadersTime() {

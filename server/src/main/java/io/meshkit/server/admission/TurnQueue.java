@@ -85,10 +85,10 @@ public final class TurnQueue {
      * @param runningMax the concurrency limit, which should be enough to fill the Raft log entries in flight and the
      *     next one
      */
-    public static TurnQueue ofMutations(int runningMax, LongSupplier nanoTime, MetricRegistry metrics) {
+    public static TurnQueue ofMutations(IntSupplier runningMax, LongSupplier nanoTime, MetricRegistry metrics) {
         RejectionPolicy rejectionPolicy = new RejectionPolicy(new Refusals(metrics), "mutations", 2_500, 500, 2_500);
-        TurnQueue queue = new TurnQueue(
-                () -> MUTATIONS_RUNNING_MIN, () -> runningMax, Integer.MAX_VALUE, rejectionPolicy, nanoTime);
+        TurnQueue queue =
+                new TurnQueue(() -> MUTATIONS_RUNNING_MIN, runningMax, Integer.MAX_VALUE, rejectionPolicy, nanoTime);
         metrics.registerGauge("meshkit_admission_mutations_waiting", queue::waiting);
         return queue;
     }

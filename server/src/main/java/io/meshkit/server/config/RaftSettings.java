@@ -88,8 +88,13 @@ final class RaftSettings {
                             1,
                             1,
                             64,
-                            "Maximum log entries that are proposed but not" + " yet applied.")
-                    .hazard("a higher value makes entries smaller without raising throughput"),
+                            "Maximum log entries that are proposed but not yet applied. See also raft.pipelining.")
+                    .hazard("a higher value makes entries smaller and more costly on a fast network"),
+            toggle(
+                    "raft.pipelining",
+                    true,
+                    "If raft.entries-in-flight-max is 1, let the leader raise that limit to as much as 16 while"
+                            + " entries wait for the network. Needs raft.links."),
             number(
                     "raft.queue-commands-max",
                     "commands",
@@ -183,7 +188,7 @@ final class RaftSettings {
                         (int) values.number("limits.request-bytes-max"),
                         (int) values.number("raft.entry-commands-max"),
                         (int) values.number("raft.entry-bytes-max"),
-                        (int) values.number("raft.entries-in-flight-max"),
+                        entriesInFlightMax(values),
                         (int) values.number("raft.queue-commands-max"),
                         values.number("raft.queue-bytes-max"),
                         LOG_ENTRY_BYTES_MAX,
@@ -228,6 +233,11 @@ final class RaftSettings {
                     + "-max-ms: split votes are resolved by the difference");
         }
         return ordered;
+    }
+
+    private static int entriesInFlightMax(ResolvedSettings values) {
+        int configuredMax = (int) values.number("raft.entries-in-flight-max");
+        return configuredMax == 1 && values.isEnabled("raft.pipelining") ? RaftLimits.ADAPTIVE : configuredMax;
     }
 
     private static Duration duration(ResolvedSettings values, String name) {

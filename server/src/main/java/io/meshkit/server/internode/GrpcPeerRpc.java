@@ -149,9 +149,12 @@ public final class GrpcPeerRpc
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(NodeId leader, long timeoutMs) {
+    public CompletableFuture<Long> readIndex(NodeId leader, long term, long timeoutMs) {
         return channels.call(
-                        leader, NodeServiceGrpc.getReadIndexMethod(), ReadIndexRequest.getDefaultInstance(), timeoutMs)
+                        leader,
+                        NodeServiceGrpc.getReadIndexMethod(),
+                        ReadIndexRequest.newBuilder().setTerm(term).build(),
+                        timeoutMs)
                 .thenApply(ReadIndexResponse::getLogIndex);
     }
 

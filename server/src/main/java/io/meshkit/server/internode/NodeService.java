@@ -147,7 +147,10 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> observer) {
         respondAsync(
                 observer,
-                () -> replica.readIndex(Deadline.ofCall(TIMEOUT_MS).remainingMs())
+                () -> replica.readIndexFor(
+                                NodeGate.CALLER.get(),
+                                request.getTerm(),
+                                Deadline.ofCall(TIMEOUT_MS).remainingMs())
                         .thenApply(index -> ReadIndexResponse.newBuilder()
                                 .setLogIndex(index)
                                 .build()));

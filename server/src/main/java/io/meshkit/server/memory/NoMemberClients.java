@@ -97,7 +97,7 @@ final class NoMemberClients
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(NodeId leader, long timeoutMs) {
+    public CompletableFuture<Long> readIndex(NodeId leader, long term, long timeoutMs) {
         return unreachable(leader);
     }
 

@@ -45,6 +45,8 @@ final class RaftFamilies {
                     .fromRatis("replica.handovers"),
             gauge("meshkit_raft_links", "Followers that the leader reaches by a link; the others it reaches by gRPC.")
                     .fromRatis("replica.links"),
+            gauge("meshkit_raft_entries_in_flight_limit", "Log entries that the leader may replicate at the same time.")
+                    .fromRatis("replica.entries_in_flight_limit"),
             gauge("meshkit_raft_proposals_queued", "Commands queued for the Raft log.")
                     .fromRatis("replica.proposals_queued"),
             counter(

@@ -13,6 +13,7 @@ import io.meshkit.server.rpc.ServiceBinder;
 import io.meshkit.server.watch.WatchHub;
 import io.meshkit.server.watch.WatchLimits;
 import io.meshkit.server.watch.WatchRpcHandlers;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -49,7 +50,7 @@ final class RecordFeature {
         ServerConfig config = context.node.config();
         RaftLimits raft = config.raft().limits();
         // Admit enough mutations to fill every Raft entry in flight, plus the next one.
-        int runningMax = raft.entryCommandsMax() * (raft.entriesInFlightMax() + 1);
+        IntSupplier runningMax = () -> raft.entryCommandsMax() * (context.replica.entriesInFlightLimit() + 1);
         return new Mutations(
                 context.replica,
                 TurnQueue.ofMutations(runningMax, System::nanoTime, context.node.metrics()),

@@ -18,7 +18,7 @@ class TurnQueueTest {
 
     private final MetricRegistry metrics = new MetricRegistry();
     private long nowNanos;
-    private final TurnQueue queue = TurnQueue.ofMutations(RUNNING_MAX, () -> nowNanos, metrics);
+    private final TurnQueue queue = TurnQueue.ofMutations(() -> RUNNING_MAX, () -> nowNanos, metrics);
 
     private List<Turn> join(String identity, int count) {
         return Stream.generate(() -> queue.join(identity)).limit(count).toList();

@@ -249,7 +249,7 @@ class PeerCallsTest {
         Context.CancellableContext ended = Context.current().withCancellation();
         ended.cancel(null);
 
-        CompletableFuture<Long> answer = ended.call(() -> calls.readIndex(SERVER, 5_000));
+        CompletableFuture<Long> answer = ended.call(() -> calls.readIndex(SERVER, 1, 5_000));
 
         assertThat(get(answer)).isZero();
     }

@@ -69,7 +69,7 @@ class MutationsTest {
     private final LeaderRetry retry = new LeaderRetry(replica, new LeaderEvents(replica), () -> 500);
     private final List<Long> renewed = new ArrayList<>();
     private final AtomicInteger idsMade = new AtomicInteger();
-    private final TurnQueue queue = TurnQueue.ofMutations(QUEUE_RUNNING_MAX, () -> 0, new MetricRegistry());
+    private final TurnQueue queue = TurnQueue.ofMutations(() -> QUEUE_RUNNING_MAX, () -> 0, new MetricRegistry());
     private final Mutations mutations = new Mutations(
             replica,
             queue,

@@ -28,6 +28,10 @@ public interface LeaderCalls {
         return forward(leader, command, term, timeoutMs);
     }
 
-    /** Returns the read index: a node that has applied it sees every mutation acknowledged before this call. */
-    CompletableFuture<Long> readIndex(NodeId leader, long timeoutMs);
+    /**
+     * Returns the read index: a node that has applied it sees every mutation acknowledged before {@code term} was read.
+     *
+     * @param term the current term of this node
+     */
+    CompletableFuture<Long> readIndex(NodeId leader, long term, long timeoutMs);
 }

@@ -88,7 +88,7 @@ public final class ReadBarrier {
         ReadRounds currentRounds = rounds.updateAndGet(existingRounds ->
                 existingRounds != null && existingRounds.leader().equals(leader)
                         ? existingRounds
-                        : new ReadRounds(leader, leaderCalls, roundsStarted));
+                        : new ReadRounds(leader, leaderCalls, replica::currentTerm, roundsStarted));
         // join() does not block. It returns a future of the read index from a round that starts after this call.
         return Objects.requireNonNull(currentRounds).join();
     }

@@ -2,16 +2,18 @@ package io.meshkit.server.rpc.leader;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.pacing.AdaptivePacer;
 import io.meshkit.raft.reads.SharedRounds;
 import io.meshkit.server.rpc.waiting.Waits;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
- * Batches a follower's read-index requests to one Raft leader. At most one request (a round) is in flight, and all
- * reads that arrive meanwhile share the next one. A read never uses a round that started before it, which would not be
- * linearizable. Thread-safe.
+ * Batches a follower's read-index requests to one Raft leader. A read never uses a request (a round) that started
+ * before it, which would not be linearizable. Thread-safe.
  */
 final class ReadRounds {
     /** A round may outlive the read that started it, so it has its own timeout. */
@@ -19,14 +21,17 @@ final class ReadRounds {
 
     private final NodeId leader;
     private final LeaderCalls calls;
+    private final LongSupplier currentTerm;
     private final AtomicLong roundCounter;
 
-    /** The reads that wait for the current round and for the next one. Access it only while holding its monitor. */
-    private final SharedRounds<CompletableFuture<Long>> reads = new SharedRounds<>();
+    /** The reads that wait for a running round or for the next one. Access it only while holding its monitor. */
+    private final SharedRounds<CompletableFuture<Long>> reads =
+            new SharedRounds<>(AdaptivePacer.forReadRounds(), System::nanoTime);
 
-    ReadRounds(NodeId leader, LeaderCalls calls, AtomicLong roundCounter) {
+    ReadRounds(NodeId leader, LeaderCalls calls, LongSupplier currentTerm, AtomicLong roundCounter) {
         this.leader = leader;
         this.calls = calls;
+        this.currentTerm = currentTerm;
         this.roundCounter = roundCounter;
     }
 
@@ -37,28 +42,30 @@ final class ReadRounds {
     /** Returns the read index from a round that starts after this call. */
     CompletableFuture<Long> join() {
         CompletableFuture<Long> read = new CompletableFuture<>();
-        boolean startsRound;
         synchronized (reads) {
-            startsRound = reads.add(read);
+            reads.add(read);
         }
-        if (startsRound) {
-            start();
-        }
+        startIfDue();
         return read;
     }
 
-    private void start() {
+    private void startIfDue() {
+        Optional<SharedRounds.Batch<CompletableFuture<Long>>> batch;
+        synchronized (reads) {
+            batch = reads.tryStart(this::startIfDue);
+        }
+        batch.ifPresent(this::start);
+    }
+
+    private void start(SharedRounds.Batch<CompletableFuture<Long>> batch) {
         roundCounter.incrementAndGet();
-        calls.readIndex(leader, ROUND_TIMEOUT_MS).whenComplete((index, failure) -> {
+        // The term counts as a confirmation of the leader, so it must be read after the last read has joined.
+        calls.readIndex(leader, currentTerm.getAsLong(), ROUND_TIMEOUT_MS).whenComplete((index, failure) -> {
             List<CompletableFuture<Long>> completedReads;
-            boolean startsNextRound;
             synchronized (reads) {
-                completedReads = reads.endRound();
-                startsNextRound = reads.isRunning();
+                completedReads = reads.end(batch, failure == null);
             }
-            if (startsNextRound) {
-                start();
-            }
+            startIfDue();
             if (failure == null) {
                 completedReads.forEach(read -> read.complete(index));
             } else {

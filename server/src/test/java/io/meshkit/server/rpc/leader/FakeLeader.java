@@ -33,7 +33,7 @@ public final class FakeLeader implements LeaderCalls {
     }
 
     @Override
-    public synchronized CompletableFuture<Long> readIndex(NodeId leader, long deadlineMs) {
+    public synchronized CompletableFuture<Long> readIndex(NodeId leader, long term, long deadlineMs) {
         Asked call = new Asked(leader, new CompletableFuture<>());
         asked.add(call);
         notifyAll();

@@ -1,0 +1,63 @@
+package io.meshkit.raft.link;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The appends that a leader has sent on a link and that have no reply yet. Replies are matched by their call id,
+ * because a follower sends them from several threads. Only the link's event loop adds and removes; any thread may read.
+ */
+final class PendingAppends {
+    // These bound what a follower with a hung disk has to keep in memory.
+    private static final int COUNT_MAX = 128;
+    private static final long BYTES_MAX = 4L * LinkFeed.BATCH_BYTES;
+
+    private record Append(long sentNanos, int bytes, Timekeeper.Context timer) {}
+
+    private final SequencedMap<Long, Append> byCallId = new LinkedHashMap<>();
+    private long bytes;
+    private volatile @Nullable Append oldest;
+    private volatile boolean full;
+
+    void add(AppendEntriesRequestProto request, Timekeeper.Context timer) {
+        Append append = new Append(System.nanoTime(), request.getSerializedSize(), timer);
+        byCallId.put(request.getServerRequest().getCallId(), append);
+        bytes += append.bytes();
+        publish();
+    }
+
+    void remove(AppendEntriesReplyProto reply) throws IOException {
+        Append append = byCallId.remove(reply.getServerReply().getCallId());
+        if (append == null) {
+            throw new IOException("the follower has replied to an append that is not in flight");
+        }
+        append.timer().stop();
+        bytes -= append.bytes();
+        publish();
+    }
+
+    boolean isEmpty() {
+        return oldest == null;
+    }
+
+    boolean isFull() {
+        return full;
+    }
+
+    /** Returns how long the oldest append has waited; empty if there is none. */
+    OptionalLong longestWaitNanos() {
+        Append append = oldest;
+        return append == null ? OptionalLong.empty() : OptionalLong.of(System.nanoTime() - append.sentNanos());
+    }
+
+    private void publish() {
+        oldest = byCallId.isEmpty() ? null : byCallId.firstEntry().getValue();
+        full = byCallId.size() >= COUNT_MAX || bytes >= BYTES_MAX;
+    }
+}

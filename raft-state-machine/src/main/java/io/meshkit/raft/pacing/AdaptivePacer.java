@@ -1,0 +1,117 @@
+package io.meshkit.raft.pacing;
+
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Overlaps batches as far as they wait for the network, but not where they wait for a CPU or a disk.
+ *
+ * <p>The cost of a batch is its typical duration minus the round-trip time. The next batch may start that long after
+ * the previous one, so that it does not queue behind it. If batches queue nevertheless, their duration grows, and so
+ * they become fewer and larger.
+ */
+public final class AdaptivePacer implements Pacer {
+    /** More batches in flight would shorten the average wait by less than 1/32 of a batch's duration. */
+    private static final int IN_FLIGHT_MAX = 16;
+
+    /** Timers are not precise enough for shorter intervals. */
+    private static final long INTERVAL_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** Batches overlap only if that shortens the interval between them to this fraction of their duration. */
+    private static final double OVERLAP_THRESHOLD = 0.75;
+
+    /** The typical duration is the median of this many, so that one pause or lost packet does not change it. */
+    private static final int SAMPLES = 9;
+
+    private final RoundTripTime shortestDuration = new RoundTripTime();
+    private final @Nullable Supplier<NetworkDelays> network;
+    private final LongSupplier nanoTime;
+    private final LongFunction<Executor> afterNanos;
+    private final long[] durations = new long[SAMPLES];
+    private final AtomicBoolean retryScheduled = new AtomicBoolean();
+    private volatile long typicalNanos;
+    private int nextSample;
+    private long lastStartNanos;
+
+    AdaptivePacer(@Nullable Supplier<NetworkDelays> network, LongSupplier nanoTime, LongFunction<Executor> afterNanos) {
+        this.network = network;
+        this.nanoTime = nanoTime;
+        this.afterNanos = afterNanos;
+    }
+
+    /** @param network must not block. The duration of an entry cannot tell a slow network from a slow disk */
+    public static Pacer forLogEntries(Supplier<NetworkDelays> network) {
+        return new AdaptivePacer(network, System::nanoTime, AdaptivePacer::delayed);
+    }
+
+    /** A round of reads uses no disk, so its shortest duration is taken as the round-trip time. */
+    public static Pacer forReadRounds() {
+        return new AdaptivePacer(null, System::nanoTime, AdaptivePacer::delayed);
+    }
+
+    private static Executor delayed(long nanos) {
+        return CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
+    }
+
+    @Override
+    public int limit() {
+        return limitFor(intervalNanos());
+    }
+
+    @Override
+    public boolean tryStart(int inFlight, Runnable retry) {
+        long nowNanos = nanoTime.getAsLong();
+        if (inFlight > 0) {
+            long intervalNanos = intervalNanos();
+            if (inFlight >= limitFor(intervalNanos)) {
+                return false;
+            }
+            long remainingNanos = intervalNanos - (nowNanos - lastStartNanos);
+            if (remainingNanos > 0) {
+                scheduleRetry(remainingNanos, retry);
+                return false;
+            }
+        }
+        lastStartNanos = nowNanos;
+        return true;
+    }
+
+    @Override
+    public void recordDuration(long nanos) {
+        shortestDuration.record(nanos, nanoTime.getAsLong());
+        durations[nextSample] = nanos;
+        nextSample = (nextSample + 1) % SAMPLES;
+        long[] sorted = durations.clone();
+        Arrays.sort(sorted);
+        typicalNanos = sorted[SAMPLES / 2];
+    }
+
+    private long intervalNanos() {
+        NetworkDelays delays = network == null ? new NetworkDelays(shortestDuration.nanos(), 0) : network.get();
+        long durationNanos = typicalNanos;
+        // A follower outside the fastest majority may have two entries waiting before it slows down the others.
+        long costNanos = Math.max(durationNanos - delays.roundTripNanos(), delays.backlogNanos() / 2);
+        return Math.max(costNanos, Math.max(Math.ceilDiv(durationNanos, IN_FLIGHT_MAX), INTERVAL_MIN_NANOS));
+    }
+
+    private int limitFor(long intervalNanos) {
+        long durationNanos = typicalNanos;
+        return intervalNanos > OVERLAP_THRESHOLD * durationNanos ? 1 : (int) Math.ceilDiv(durationNanos, intervalNanos);
+    }
+
+    private void scheduleRetry(long delayNanos, Runnable retry) {
+        if (retryScheduled.compareAndSet(false, true)) {
+            afterNanos.apply(delayNanos).execute(() -> {
+                retryScheduled.set(false);
+                retry.run();
+            });
+        }
+    }
+}

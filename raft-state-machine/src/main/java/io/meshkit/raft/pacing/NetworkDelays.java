@@ -1,0 +1,12 @@
+package io.meshkit.raft.pacing;
+
+/**
+ * The measured delays between a leader and its followers.
+ *
+ * @param roundTripNanos the round-trip time to the nearest majority
+ * @param backlogNanos how long the slowest follower has kept an entry waiting, beyond its own round-trip time
+ */
+public record NetworkDelays(long roundTripNanos, long backlogNanos) {
+    /** Delays with which batches never overlap. */
+    public static final NetworkDelays NONE = new NetworkDelays(0, 0);
+}
