@@ -19,7 +19,7 @@ import java.util.Set;
  * <p>Loopback addresses in a single namespace would not work: every such connection has the source 127.0.0.1, so a
  * filter could not tell which node sent a packet.
  *
- * <p>Works only inside a {@link io.meshkit.jepsen.os.Sandbox}, a set of Linux namespaces in which the runner may
+ * <p>Works only inside a {@link io.meshkit.process.Sandbox}, a set of Linux namespaces in which the runner may
  * configure the network. Thread-safe.
  */
 public final class Network implements AutoCloseable {

@@ -2,6 +2,7 @@ package io.meshkit.jepsen.net;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.meshkit.process.Conditions;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.util.Collection;
 import java.util.Map;
@@ -26,7 +27,8 @@ final class NftRules {
     /**
      * Returns the script that creates the table. Packets to ports below 32768 (not ephemeral) count as requests. For
      * the test runner's clients, the input chain drops an isolated host's responses, because dropping their outgoing
-     * packets would give them an immediate error instead of a timeout.
+     * packets would give them an immediate error instead of a timeout. A delayed packet is forwarded twice, and
+     * filtered only the first time.
      */
     static String tableDefinition() {
         return """
@@ -41,6 +43,7 @@ final class NftRules {
                   chain loss { }
                   chain forward {
                     type filter hook forward priority 0; policy accept;
+                    iifname "DELAY_DEVICE" accept
                     ip saddr . ip daddr @blocked counter name "blocked" drop
                     ip saddr . ip daddr @unheard meta l4proto { tcp, udp } th dport < 32768 counter name "blocked" drop
                     ip saddr . ip daddr @lossy jump loss
@@ -53,7 +56,7 @@ final class NftRules {
                     ip saddr @apart counter name "apart" drop
                   }
                 }
-                """;
+                """.replace("DELAY_DEVICE", Conditions.DEVICE);
     }
 
     /** Returns a script that atomically replaces the links that drop all packets. */

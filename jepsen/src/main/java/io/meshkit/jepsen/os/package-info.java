@@ -1,6 +1,6 @@
 /**
- * Detects the operating system features that fault tests need, and provides the sandbox of private namespaces in which
- * a test runs. Nothing outside the sandbox is changed.
+ * Detects the operating system features that fault tests need, from inside the {@link io.meshkit.process.Sandbox}
+ * in which a test runs.
  */
 @NullMarked
 package io.meshkit.jepsen.os;

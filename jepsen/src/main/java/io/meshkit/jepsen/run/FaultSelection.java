@@ -55,6 +55,9 @@ record FaultSelection(List<Skipped> skipped, SequencedMap<String, Nemesis> suppo
         settings.put("transport", options.transports().label());
         settings.put("quietMs", Long.toString(options.quietMs()));
         settings.put("faultMs", Long.toString(options.faultMs()));
+        if (!options.conditions().isNone()) {
+            settings.put("conditions", options.conditions().describe());
+        }
         settings.putAll(extraSettings);
         return new TestInfo(
                 String.join(",", options.workloads()) + " × "

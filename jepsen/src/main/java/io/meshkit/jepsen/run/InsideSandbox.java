@@ -6,11 +6,14 @@ import io.meshkit.jepsen.os.Capability;
 import io.meshkit.jepsen.os.CapabilityProbe;
 import io.meshkit.jepsen.report.Report;
 import io.meshkit.jepsen.report.RunResult;
+import io.meshkit.process.RoundTripProbe;
+import io.meshkit.process.StandardInput;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -56,6 +59,13 @@ final class InsideSandbox {
         out.println("again: " + options.command());
         RunResult result;
         try {
+            if (!options.conditions().isNone()) {
+                out.printf(
+                        Locale.ROOT,
+                        "conditions: %s; measured round trip %.2f ms%n",
+                        options.conditions().describe(),
+                        RoundTripProbe.medianMs(options.conditions()));
+            }
             result = options.isMultiRegion()
                     ? new MirrorRun(options, out).run(faultSelection)
                     : new Run(options, faultSelection.supported(), faultSelection, out).run();

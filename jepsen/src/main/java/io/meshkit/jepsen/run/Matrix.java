@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.meshkit.jepsen.report.Report;
+import io.meshkit.process.Conditions;
 import io.meshkit.report.Markdown;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import io.omnirelay.transport.internal.formats.JsonWriter;
@@ -73,12 +74,13 @@ final class Matrix {
             int faultsPerRun,
             int timeLimitSeconds,
             double rate,
-            long seed) {
+            long seed,
+            Conditions conditions) {
         this.workloads = List.copyOf(workloads);
         this.nemeses = List.copyOf(nemeses);
         this.caption = String.format(
                 Locale.ROOT,
-                "%s; %d s of load per %s, %.0f operations/s offered in all, seed %d",
+                "%s; %d s of load per %s, %.0f operations/s offered in all, seed %d%s",
                 capitalize(
                         faultsPerRun == 1
                                 ? mode.singleFaultCaption
@@ -86,7 +88,8 @@ final class Matrix {
                 timeLimitSeconds,
                 faultsPerRun == 1 ? "run" : "fault",
                 rate,
-                seed);
+                seed,
+                conditions.isNone() ? "" : "; " + conditions.describe());
     }
 
     private static String capitalize(String text) {

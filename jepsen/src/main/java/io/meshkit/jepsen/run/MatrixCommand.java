@@ -1,8 +1,10 @@
 package io.meshkit.jepsen.run;
 
+import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.jepsen.client.Transports;
 import io.meshkit.jepsen.nemesis.Nemeses;
 import io.meshkit.jepsen.run.Matrix.RunMode;
+import io.meshkit.process.Sandbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -44,6 +47,9 @@ public final class MatrixCommand implements Callable<Integer> {
 
     @Spec
     CommandSpec spec;
+
+    @Mixin
+    final ConditionOptions conditions = new ConditionOptions();
 
     @Option(names = "--workload", paramLabel = "NAME", split = ",", description = "The workloads to run. Default: all.")
     List<String> workloads = new ArrayList<>();
@@ -122,6 +128,13 @@ public final class MatrixCommand implements Callable<Integer> {
         try {
             selectedFaults.forEach(Nemeses::create);
             Transports.parse(transport);
+            if (!conditions.parse().isNone()) {
+                // Reports a missing prerequisite once, instead of in the log of every run.
+                Sandbox.open(conditions.parse()).close();
+            }
+        } catch (IOException e) {
+            System.out.println("UNKNOWN: cannot run here: " + e.getMessage());
+            return Verdict.UNKNOWN.exitCode();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
@@ -133,7 +146,8 @@ public final class MatrixCommand implements Callable<Integer> {
                 faultsPerRun,
                 timeLimit,
                 rate,
-                seed);
+                seed,
+                conditions.parse());
         for (FaultGroup group : FaultGroup.partition(selectedFaults, faultsPerRun)) {
             for (String workload : selectedWorkloads) {
                 Path runDirectory = directory.resolve((separateRuns ? workload : "together") + "-" + group.name());
@@ -161,6 +175,7 @@ public final class MatrixCommand implements Callable<Integer> {
                 "--transport=" + transport,
                 "--out=" + runDirectory));
         arguments.addAll(group.options(timeLimit));
+        arguments.addAll(conditions.parse().arguments());
         ChildRun.run(
                 arguments,
                 runDirectory.resolveSibling(runDirectory.getFileName() + ".txt"),

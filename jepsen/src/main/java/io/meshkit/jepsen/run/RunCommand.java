@@ -5,9 +5,9 @@ import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.jepsen.client.Transports;
 import io.meshkit.jepsen.cluster.Distribution;
 import io.meshkit.jepsen.nemesis.Nemeses;
-import io.meshkit.jepsen.os.Sandbox;
 import io.meshkit.jepsen.region.RegionFaults;
 import io.meshkit.jepsen.workload.Workloads;
+import io.meshkit.process.Sandbox;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -71,6 +72,9 @@ public final class RunCommand implements Callable<Integer> {
 
     @Spec
     CommandSpec spec;
+
+    @Mixin
+    final ConditionOptions conditions = new ConditionOptions();
 
     @Option(
             names = "--workload",
@@ -254,6 +258,7 @@ public final class RunCommand implements Callable<Integer> {
                             ? Distribution.current()
                             : Distribution.fromDirectory(earlierVersionDirectory),
                     applicationRate,
+                    conditions.parse(),
                     "omnirelay jepsen run " + quoteForShell(reproductionArguments(selectedWorkloads, effectiveSeed)));
             if (options.isMultiRegion()) {
                 MirrorRun.validateOptions(options);
@@ -327,6 +332,7 @@ public final class RunCommand implements Callable<Integer> {
                 "--seed", Long.toString(effectiveSeed),
                 "--quiet", Long.toString(quietMs),
                 "--fault", Long.toString(faultMs)));
+        commandArguments.addAll(conditions.parse().arguments());
         return commandArguments;
     }
 
@@ -345,7 +351,7 @@ public final class RunCommand implements Callable<Integer> {
         }
         Sandbox sandbox;
         try {
-            sandbox = Sandbox.find();
+            sandbox = Sandbox.open(options.conditions());
         } catch (IOException e) {
             stdout.println("UNKNOWN: cannot run here: " + e.getMessage());
             return Verdict.UNKNOWN.exitCode();
@@ -353,7 +359,13 @@ public final class RunCommand implements Callable<Integer> {
         List<String> arguments = new ArrayList<>(
                 List.of("run", "--inside", "--out", options.outputDirectory().toString()));
         arguments.addAll(reproductionArguments(options.workloads(), options.seed()));
-        int exitCode = sandbox.run(Distribution.jepsenCommand(arguments));
+        int exitCode;
+        try (sandbox) {
+            exitCode = sandbox.run(Distribution.jepsenCommand(arguments));
+        } catch (IOException e) {
+            stdout.println("UNKNOWN: the run could not be completed: " + e.getMessage());
+            return Verdict.UNKNOWN.exitCode();
+        }
         if (exitCode == Verdict.VALID.exitCode()) {
             // Delete the nodes' keys and data. Mounts in the directory disappeared with the sandbox.
             NodeLogCollector.deleteClusterFiles(options.outputDirectory());

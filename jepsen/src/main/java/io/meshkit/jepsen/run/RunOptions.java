@@ -2,6 +2,7 @@ package io.meshkit.jepsen.run;
 
 import io.meshkit.jepsen.client.Transports;
 import io.meshkit.jepsen.cluster.Distribution;
+import io.meshkit.process.Conditions;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -21,6 +22,7 @@ import java.util.List;
  * @param outputDirectory the absolute path of the output directory
  * @param initialVersion the version that the nodes run initially
  * @param applicationRate the test applications' writes per second, or 0 to start none
+ * @param conditions the emulated network and disk
  * @param command the command line that repeats the run
  */
 record RunOptions(
@@ -40,6 +42,7 @@ record RunOptions(
         Path outputDirectory,
         Distribution initialVersion,
         double applicationRate,
+        Conditions conditions,
         String command) {
     RunOptions {
         workloads = List.copyOf(workloads);

@@ -2,6 +2,7 @@ package io.meshkit.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.process.Conditions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,8 +13,15 @@ class MatrixTest {
     @TempDir
     Path directory;
 
-    private final Matrix matrix =
-            new Matrix(List.of("register", "idem"), List.of("kill", "power"), Matrix.RunMode.APART, 1, 60, 100, 42);
+    private final Matrix matrix = new Matrix(
+            List.of("register", "idem"),
+            List.of("kill", "power"),
+            Matrix.RunMode.APART,
+            1,
+            60,
+            100,
+            42,
+            Conditions.NONE);
 
     private Matrix.Cell read(String name, String verdict, String judgements) throws Exception {
         Path run = Files.createDirectories(directory.resolve(name));

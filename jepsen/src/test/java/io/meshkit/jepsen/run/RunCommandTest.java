@@ -59,6 +59,7 @@ class RunCommandTest {
                 "--nemesis=kill+worker:pause|needs --workload own",
                 "--former=src|is not a distribution",
                 "--applications=-1|--applications must not be negative",
+                "--rtt=40|--rtt: '40' is not valid",
                 "--unknown=1|--unknown"
             })
     void badInput_isUnknownAndNamed(String argument, String message) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.jepsen.client.Transports;
 import io.meshkit.jepsen.cluster.Distribution;
+import io.meshkit.process.Conditions;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ class RunOptionsTest {
                 Path.of("/"),
                 Distribution.current(),
                 0,
+                Conditions.NONE,
                 "");
     }
 

@@ -1,18 +1,18 @@
-package io.meshkit.jepsen.run;
+package io.meshkit.process;
 
 import java.io.IOException;
 
 /**
- * Makes the sandboxed test process exit when its standard input is closed. Its parent holds the pipe open, so the test
- * stops even if the parent is killed.
+ * Makes the command in a {@link Sandbox} exit when its standard input is closed. Its parent holds the pipe open, so
+ * it stops even if the parent is killed.
  */
-final class StandardInput {
+public final class StandardInput {
     /** The exit code after Ctrl-C. */
     private static final int INTERRUPTED_EXIT_CODE = 130;
 
     private StandardInput() {}
 
-    static void exitWhenClosed() {
+    public static void exitWhenClosed() {
         Thread.ofPlatform().daemon().name("standard-input").start(() -> {
             try {
                 while (System.in.read() >= 0) {
