@@ -42,7 +42,15 @@ final class OptionValues {
 
     /** Returns the command's name and arguments as they were typed. */
     String originalArguments() {
-        return String.join(" ", spec.commandLine().getParseResult().originalArgs());
+        return String.join(" ", originalArgumentList());
+    }
+
+    List<String> originalArgumentList() {
+        return spec.commandLine().getParseResult().originalArgs();
+    }
+
+    boolean wasSpecified(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
     Progress progress() {
@@ -138,6 +146,10 @@ final class OptionValues {
     }
 
     ParameterException invalidOption(String option, String problem) {
-        return new ParameterException(spec.commandLine(), option + ": " + problem);
+        return usageError(option + ": " + problem);
+    }
+
+    ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 }

@@ -14,6 +14,7 @@ import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.run.quorum.RunningQuorum;
 import io.meshkit.bench.run.sidebyside.SideBySide;
 import io.meshkit.bench.run.sidebyside.Trickle;
+import io.meshkit.bench.run.sidebyside.Via;
 import io.meshkit.bench.systems.ClientTransport;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
@@ -22,6 +23,8 @@ import io.meshkit.bench.systems.SystemKind;
 import io.meshkit.bench.systems.ValueKind;
 import io.meshkit.bench.systems.Workload;
 import io.meshkit.client.CallSettings;
+import io.meshkit.process.Conditions;
+import io.meshkit.process.StandardInput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,8 +40,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Implements {@code omnirelay bench run}, which measures throughput and latency with a fixed number of calls in flight.
- * It measures either a running quorum (a cluster of registry nodes) or, with {@code --systems}, clusters of the
+ * Implements {@code omnirelay bench run}, which measures throughput and latency with a fixed number of calls in flight
+ * or at a fixed rate.
+ *
+ * <p>It measures either a running quorum (a cluster of registry nodes) or, with {@code --systems}, clusters of the
  * registry and other systems that it starts itself. It prints a table and writes a JSON and an HTML report.
  *
  * <p>Two workloads have options of their own: "trickle" sends single puts at a low rate to freshly started nodes, and
@@ -47,16 +53,17 @@ import picocli.CommandLine.Option;
         name = "run",
         mixinStandardHelpOptions = true,
         description = {
-            "Measures under a closed loop of asynchronous calls, as a client sees it: TLS, authentication and durable"
+            "Measures asynchronous calls as a client sees it: TLS, authentication and durable"
                     + " writes as the quorum has them.",
             "Without --systems: a running quorum. With it: each system as three processes of its own on this machine,"
                     + " in turn within one run; etcd, zookeeper and consul without TLS and authentication. The"
-                    + " clients of other systems are bound to the leader."
+                    + " options --via, --rtt, --sync and --loss need --systems."
         })
 public final class RunCommand implements Callable<Integer> {
     private static final String RESULTS_FILE = "bench.json";
     private static final String REPORT_FILE = "report.html";
     private static final int OUTSTANDING_MAX = 100_000;
+    private static final int ARRIVALS_MAX = 100_000;
     private static final int KEYS_MAX = 10_000_000;
     private static final int WATCHERS_MAX = 10_000;
 
@@ -77,13 +84,17 @@ public final class RunCommand implements Callable<Integer> {
     @Mixin
     final QuorumOption quorum = new QuorumOption();
 
+    @Mixin
+    final ConditionOptions conditionOptions = new ConditionOptions();
+
     @Option(
             names = "--work",
             split = ",",
             paramLabel = "WORK",
             defaultValue = "put,read-linearizable,read-local,list,mixed",
             description = "Any of put, read-linearizable, read-local, list (1,000 records in 2 pages), mixed (4 reads"
-                    + " to 1 put), watch (deliveries of puts to --watchers watches); with --systems also failover"
+                    + " to 1 put), keep-alive (of one lease per call), watch (from the start of a put to its"
+                    + " delivery to each of --watchers watches); with --systems also failover"
                     + " (kill -9 of the leader to the next acknowledged put), start (all processes, to the first"
                     + " acknowledged put), trickle (single puts at --rates, from a start on) and fleet (--instances that"
                     + " start at once, each with a connection, a lease and a watch). Default: ${DEFAULT-VALUE}.")
@@ -96,6 +107,24 @@ public final class RunCommand implements Callable<Integer> {
             defaultValue = "1,16,64,256",
             description = "Number of calls in flight. Default: ${DEFAULT-VALUE}.")
     List<Integer> outstanding = List.of();
+
+    @Option(
+            names = "--arrivals",
+            split = ",",
+            paramLabel = "N",
+            description = "Calls per second that start on schedule, whether or not earlier ones have completed. Latency"
+                    + " counts from the scheduled start. Replaces the default of --outstanding.")
+    List<Integer> arrivals = List.of();
+
+    @Option(
+            names = "--via",
+            split = ",",
+            paramLabel = "NODE",
+            defaultValue = "default",
+            description = "The node that clients call, one result line each: leader, follower, or default (the"
+                    + " registry's client chooses, and other clients call the leader). In the watch workload, follower"
+                    + " moves only the watches. Does not apply to workloads that start processes.")
+    List<String> via = List.of();
 
     @Option(
             names = "--warmup-rounds",
@@ -173,7 +202,8 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             defaultValue = "grpc,http3",
-            description = "With --systems: transports of the registry's client, one result line each. With"
+            description = "With --systems: transports of the registry's client, one result line each: auto (the"
+                    + " SDK's default), http3, http2 or grpc. With"
                     + " grpc-plain and http3-plain, each call has its own stream instead of sharing a session."
                     + " Default: ${DEFAULT-VALUE}.")
     List<String> transports = List.of();
@@ -204,11 +234,22 @@ public final class RunCommand implements Callable<Integer> {
         BenchmarkPlan plan = buildPlan(options);
         ValueKind valueKind = options.parse("--values", values, ValueKind::fromLabel);
         Dataset dataset = Dataset.of(RoundOptions.NAMESPACE, plan.keys(), plan.valueBytes(), valueKind);
+        Conditions conditions = conditionOptions.parse(options);
+        if (systems.isEmpty() && (!conditions.isNone() || options.wasSpecified("--via"))) {
+            throw options.usageError("--via, --rtt, --sync and --loss cannot be applied to a running quorum. Add"
+                    + " --systems meshkit, so that the benchmark starts its own.");
+        }
+        SideBySide comparison = systems.isEmpty() ? null : createComparison(plan, dataset, options);
+        if (ConditionOptions.isInsideSandbox()) {
+            StandardInput.exitWhenClosed();
+        } else if (!conditions.isNone()) {
+            return ConditionOptions.runInSandbox(conditions, options);
+        }
         Files.createDirectories(out);
         Path file = out.resolve(RESULTS_FILE);
-        Results results = systems.isEmpty()
+        Results results = comparison == null
                 ? measureRunningQuorum(plan, dataset, file, options.progress())
-                : createComparison(plan, dataset, options).run(file);
+                : comparison.run(file, conditions);
         Files.writeString(file, results.toJson());
         Files.writeString(out.resolve(REPORT_FILE), HtmlReport.render(results));
         PrintWriter stdout = options.stdout();
@@ -229,6 +270,10 @@ public final class RunCommand implements Callable<Integer> {
         if (selection.contains(SystemKind.CONSUL) && plan.needsKeys()) {
             throw options.invalidOption("--systems", "consul is measured only with --work fleet");
         }
+        List<Via> routes = options.parseAll("--via", via, Via::fromLabel);
+        if (routes.isEmpty() || Set.copyOf(routes).size() < routes.size()) {
+            throw options.invalidOption("--via", "specify one or more of default, leader and follower, each once");
+        }
         // Only validates the names.
         options.parseAll("--transports", transports, ClientTransport::parse);
         options.requireRange("--base-port", basePort, 65_000);
@@ -246,6 +291,7 @@ public final class RunCommand implements Callable<Integer> {
                 dataset,
                 selection,
                 transports,
+                routes,
                 data == null ? out.resolve("data") : data,
                 basePort,
                 options.progress());
@@ -285,6 +331,7 @@ public final class RunCommand implements Callable<Integer> {
                     });
         }
         outstanding.forEach(callsInFlight -> options.requireRange("--outstanding", callsInFlight, OUTSTANDING_MAX));
+        arrivals.forEach(rate -> options.requireRange("--arrivals", rate, ARRIVALS_MAX));
         options.requireRange("--rounds", roundOptions.rounds, 1_000);
         options.requireRange("--warmup-rounds", 0, warmupRounds, 1_000);
         options.requireRange("--value-bytes", measurement.valueBytes, Dataset.VALUE_BYTES_MAX);
@@ -292,7 +339,8 @@ public final class RunCommand implements Callable<Integer> {
         options.requireRange("--watchers", watchers, WATCHERS_MAX);
         return new BenchmarkPlan(
                 selection,
-                List.copyOf(outstanding),
+                arrivals.isEmpty() || options.wasSpecified("--outstanding") ? List.copyOf(outstanding) : List.of(),
+                List.copyOf(arrivals),
                 options.duration("--warmup", measurement.warmup),
                 options.duration("--duration", measurement.duration),
                 warmupRounds,

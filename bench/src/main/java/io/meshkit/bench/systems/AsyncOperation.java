@@ -12,4 +12,13 @@ public interface AsyncOperation {
      * @return a future of the number of retries, which fails if the operation fails
      */
     CompletableFuture<Integer> start(long sequence);
+
+    /** Like {@link #start}, but returns a failed future instead of throwing. */
+    default CompletableFuture<Integer> tryStart(long sequence) {
+        try {
+            return start(sequence);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
 }

@@ -68,6 +68,11 @@ public interface Driver extends AutoCloseable {
     /** Returns the leader's name, or an empty string if it is unknown. */
     String leader();
 
+    /** Like {@link #leader}, but asks a node even if the client remembers a leader. */
+    default String queryLeader() {
+        return leader();
+    }
+
     /** Returns true if the failure means that the key does not exist. */
     boolean isMissing(Throwable failure);
 
@@ -85,8 +90,8 @@ public interface Driver extends AutoCloseable {
                 sequence -> sequence % (MIXED_READS_PER_PUT + 1) == 0
                         ? put(randomKey(), stamps.next())
                         : readLinearizable(randomKey());
-            case WATCH, FAILOVER, START, TRICKLE, FLEET ->
-                throw new IllegalArgumentException(workload + " is not a closed-loop workload");
+            case KEEP_ALIVE, WATCH, FAILOVER, START, TRICKLE, FLEET ->
+                throw new IllegalArgumentException(workload + " is not a single operation on keys");
         };
     }
 

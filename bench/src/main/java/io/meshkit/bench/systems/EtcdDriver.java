@@ -10,6 +10,7 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
  * Runs the benchmark's operations against etcd, using the jetcd client with its default settings. Each future completes
  * with the number of retries, which is always 0 because jetcd does not report them.
  */
-final class EtcdDriver implements Driver {
+final class EtcdDriver implements LeaseDriver {
     static final String PREFIX = "bench/";
     /** The end of the range of all keys with the prefix. */
     static final ByteSequence PREFIX_END = bytes("bench0");
@@ -125,6 +126,15 @@ final class EtcdDriver implements Driver {
             }
         }));
         return established;
+    }
+
+    @Override
+    public CompletableFuture<Lease> grantLease(Duration ttl) {
+        var leases = client.getLeaseClient();
+        return leases.grant(ttl.toSeconds())
+                .thenApply(grant -> new Lease(
+                        () -> leases.keepAliveOnce(grant.getID()).thenApply(response -> 0),
+                        () -> leases.revoke(grant.getID()).thenApply(response -> 0)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.meshkit.bench.systems;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -12,12 +13,20 @@ import io.meshkit.client.Reply;
 import io.meshkit.client.Watch;
 import io.meshkit.client.WatchListener;
 import io.meshkit.v1.DeleteShardRequest;
+import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.GetShardRequest;
+import io.meshkit.v1.KeepAliveRequest;
+import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
+import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.ShardServiceGrpc;
 import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.TransactionOperation;
@@ -27,6 +36,9 @@ import io.meshkit.v1.WatchOptions;
 import io.meshkit.v1.WatchResponse;
 import io.meshkit.v1.WatchShardsRequest;
 import io.meshkit.v1.WatchStart;
+import io.meshkit.v1.WhoAmIRequest;
+import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * bulk writes use transactions. A stamp is a number, unique to each write, from which the written value is derived.
  * Each future completes with the number of retries that the client made.
  */
-public final class MeshKitDriver implements Driver {
+public final class MeshKitDriver implements LeaseDriver {
     private static final int TRANSACTION_OPERATIONS_MAX = 100;
     private static final int TRANSACTION_BYTES_MAX = 256 << 10;
     /** The approximate size of an operation without its value. */
@@ -143,9 +155,43 @@ public final class MeshKitDriver implements Driver {
         return established;
     }
 
+    /** Registers a peer, because each of the registry's leases belongs to a record. */
+    @Override
+    public CompletableFuture<Lease> grantLease(Duration ttl) {
+        String id = dataset.namespace() + "-" + UUID.randomUUID();
+        RegisterPeerRequest register = RegisterPeerRequest.newBuilder()
+                .setPeer(Peer.newBuilder().setId(id).setRole(dataset.namespace()))
+                .setLeaseTtl(Durations.fromMillis(ttl.toMillis()))
+                .build();
+        DeregisterPeerRequest deregister =
+                DeregisterPeerRequest.newBuilder().setId(id).build();
+        return client.exchangeAsync(PeerServiceGrpc.getRegisterPeerMethod(), register, settings)
+                .thenApply(reply -> new Lease(
+                        () -> keepAlive(reply.response().getPeer().getLease().getId()),
+                        () -> retriesOf(PeerServiceGrpc.getDeregisterPeerMethod(), deregister)));
+    }
+
+    private CompletableFuture<Integer> keepAlive(long leaseId) {
+        KeepAliveRequest request = KeepAliveRequest.newBuilder().addIds(leaseId).build();
+        return client.exchangeAsync(LeaseServiceGrpc.getKeepAliveMethod(), request, settings)
+                .thenApply(reply -> {
+                    if (reply.response().getLeases(0).getState() == LeaseState.LEASE_STATE_ENDED) {
+                        throw new IllegalStateException("lease " + leaseId + " has ended");
+                    }
+                    return retriesOf(reply);
+                });
+    }
+
     @Override
     public String leader() {
         return client.leader().orElse("");
+    }
+
+    @Override
+    public String queryLeader() {
+        return client.callAsync(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+                .handle((response, failure) -> failure == null ? response.getLeader() : "")
+                .join();
     }
 
     @Override

@@ -15,6 +15,8 @@ public enum Workload {
     LIST("list", Kind.LOOP),
     /** Four linearizable reads for each put. */
     MIXED("mixed", Kind.LOOP),
+    /** Renews one lease in each call. */
+    KEEP_ALIVE("keep-alive", Kind.LEASES),
     /** Writes while many watches cover all keys, and measures the deliveries. */
     WATCH("watch", Kind.WATCH),
     /** Times the interval from killing the leader until the next acknowledged put. */
@@ -28,9 +30,11 @@ public enum Workload {
 
     /** How a workload is measured. */
     public enum Kind {
-        /** Repeats an operation with a fixed number of calls in flight (a closed loop). */
+        /** Repeats an operation with a fixed number of calls in flight (a closed loop), or at a fixed rate. */
         LOOP,
-        /** Runs a closed loop of puts, and measures their delivery to watches. */
+        /** Like {@link #LOOP}, on leases that are granted for the measurement. */
+        LEASES,
+        /** Runs a loop of puts, and measures their delivery to watches. */
         WATCH,
         /** Times one recovery in each round. */
         TIME,

@@ -72,6 +72,12 @@ class OptionErrorsTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "--rtt=40ms                               | cannot be applied to a running quorum",
+                "--via=follower                           | cannot be applied to a running quorum",
+                "--systems=etcd --loss=0.01               | --loss: '0.01' is not valid",
+                "--systems=etcd --rtt=40ms --via=nearest  | --via: 'nearest' is not one of",
+                "--systems=etcd --via=leader,leader       | each once",
+                "--arrivals=0                             | --arrivals: 0 is not within",
                 "--values=xml                             | --values: 'xml' is not one of random, text",
                 "--systems=consul --work=fleet,put        | consul is measured only with --work fleet",
                 "--systems=meshkit --transports=tcp-plain | --transports: transport must be one of"

@@ -6,6 +6,7 @@ import io.meshkit.process.FreePorts;
 import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -58,6 +59,12 @@ class ContendersIT {
                 all.readLinearizable(2).get(WITHIN_S, TimeUnit.SECONDS);
                 if (all.supportsList()) {
                     all.list().get(WITHIN_S, TimeUnit.SECONDS);
+                }
+                if (all instanceof LeaseDriver leases) {
+                    LeaseDriver.Lease lease =
+                            leases.grantLease(Duration.ofMinutes(1)).get(WITHIN_S, TimeUnit.SECONDS);
+                    lease.keepAlive().get().get(WITHIN_S, TimeUnit.SECONDS);
+                    lease.revoke().get().get(WITHIN_S, TimeUnit.SECONDS);
                 }
                 String leader = all.leader();
                 system.kill(leader);

@@ -82,6 +82,7 @@ public final class ShardGrowthBenchmark {
                 new BenchmarkPlan(
                         plan.workloads(),
                         List.of(plan.outstanding()),
+                        /* arrivals= */ List.of(),
                         plan.warmup(),
                         plan.duration(),
                         0,

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * Draws the throughput of one workload as an SVG bar chart for the benchmark report. There is a group of bars for each
- * number of calls in flight, with a bar for each system.
+ * load, with a bar for each system.
  */
 final class BarChart {
 
@@ -25,11 +25,11 @@ final class BarChart {
     /** Draws the chart for the summaries, which must all belong to one workload. */
     static Svg draw(List<Summary> summaries) {
         Map<String, Integer> seriesIndexBySystem = new LinkedHashMap<>();
-        Map<Integer, List<Summary>> groups = new LinkedHashMap<>();
+        Map<String, List<Summary>> groups = new LinkedHashMap<>();
         double maxRate = 0;
         for (Summary summary : summaries) {
             seriesIndexBySystem.putIfAbsent(summary.system(), seriesIndexBySystem.size());
-            groups.computeIfAbsent(summary.cell().outstanding(), callsInFlight -> new ArrayList<>())
+            groups.computeIfAbsent(summary.cell().loadHeading(), load -> new ArrayList<>())
                     .add(summary);
             maxRate = Math.max(maxRate, Double.isFinite(summary.perSecond()) ? summary.perSecond() : 0);
         }
@@ -37,7 +37,7 @@ final class BarChart {
         svg.legend(MARGIN_LEFT, 4, List.copyOf(seriesIndexBySystem.keySet()));
         double groupWidth = (double) (WIDTH - 2 * MARGIN_LEFT) / Math.max(1, groups.size());
         int group = 0;
-        for (Map.Entry<Integer, List<Summary>> groupEntry : groups.entrySet()) {
+        for (Map.Entry<String, List<Summary>> groupEntry : groups.entrySet()) {
             double x = MARGIN_LEFT + group++ * groupWidth;
             double barWidth = groupWidth * (1 - GROUP_GAP_FRACTION) / Math.max(1, seriesIndexBySystem.size());
             for (Summary summary : groupEntry.getValue()) {
@@ -50,7 +50,7 @@ final class BarChart {
                         maxRate,
                         seriesIndex);
             }
-            svg.text(x + groupWidth / 2, HEIGHT - 10, "middle", groupEntry.getKey() + " outstanding");
+            svg.text(x + groupWidth / 2, HEIGHT - 10, "middle", groupEntry.getKey());
         }
         return svg;
     }

@@ -9,6 +9,7 @@ import java.util.List;
  * The parameters of {@code bench run}: which workloads to measure, under what load, and for how long.
  *
  * @param outstanding the concurrency levels (calls in flight) at which to measure, each at least 1
+ * @param arrivals the fixed rates (calls per second) at which to measure, each at least 1
  * @param warmupRounds the number of initial rounds whose results are not counted
  * @param rounds how many times everything is measured; the median is reported
  * @param watchers the number of watches in the {@link Workload#WATCH} workload
@@ -16,6 +17,7 @@ import java.util.List;
 public record BenchmarkPlan(
         List<Workload> workloads,
         List<Integer> outstanding,
+        List<Integer> arrivals,
         Duration warmup,
         Duration duration,
         int warmupRounds,
@@ -24,8 +26,35 @@ public record BenchmarkPlan(
         int valueBytes,
         int watchers) {
 
-    /** One benchmark case: a workload and the number of calls in flight at which it is measured. */
-    public record Cell(Workload workload, int outstanding) {}
+    /**
+     * One benchmark case: a workload and the load at which it is measured.
+     *
+     * @param outstanding the number of calls in flight, or 0 in an open loop
+     * @param arrivalsPerSecond the rate at which calls start, or 0 in a closed loop
+     */
+    public record Cell(Workload workload, int outstanding, int arrivalsPerSecond) {
+        /** Creates the case of a closed loop. */
+        public Cell(Workload workload, int outstanding) {
+            this(workload, outstanding, 0);
+        }
+
+        static Cell atRate(Workload workload, int arrivalsPerSecond) {
+            return new Cell(workload, 0, arrivalsPerSecond);
+        }
+
+        boolean isOpenLoop() {
+            return arrivalsPerSecond > 0;
+        }
+
+        /** Returns the load for a table's column, such as {@code 8} or {@code 100/s}. */
+        String load() {
+            return isOpenLoop() ? arrivalsPerSecond + "/s" : Integer.toString(outstanding);
+        }
+
+        String loadHeading() {
+            return load() + (isOpenLoop() ? " arriving" : " outstanding");
+        }
+    }
 
     /** Returns the cells in the order in which each round measures them, omitting workloads that restart nodes. */
     List<Cell> cells() {
@@ -37,6 +66,7 @@ public record BenchmarkPlan(
             for (int callsInFlight : outstanding) {
                 cells.add(new Cell(workload, callsInFlight));
             }
+            arrivals.forEach(rate -> cells.add(Cell.atRate(workload, rate)));
         }
         return cells;
     }

@@ -133,12 +133,7 @@ public final class ClosedLoop implements MeasurementWindow.Loop {
                 return;
             }
             long startedNanos = System.nanoTime();
-            CompletableFuture<Integer> result;
-            try {
-                result = operation.start(sequence.getAndIncrement());
-            } catch (RuntimeException e) {
-                result = CompletableFuture.failedFuture(e);
-            }
+            CompletableFuture<Integer> result = operation.tryStart(sequence.getAndIncrement());
             var unused = result.whenComplete((retryCount, failure) -> onCompleted(startedNanos, retryCount, failure));
         }
 

@@ -58,6 +58,10 @@ public final class HtmlReport {
         addParagraph(
                 "%d cores, %s; client on %s. Servers and client share the cores.",
                 machine.processors(), machine.os(), machine.javaRuntime());
+        MeasuredConditions conditions = results.conditions();
+        if (conditions != null) {
+            page.text(conditions.describe());
+        }
         FsyncLatency fsyncLatency = results.disk();
         if (fsyncLatency != null) {
             addParagraph(
@@ -100,11 +104,11 @@ public final class HtmlReport {
                 summaries.stream()
                         .map(summary -> List.of(
                                 summary.system(),
-                                Integer.toString(summary.cell().outstanding()),
+                                summary.cell().load(),
                                 format("%,.0f", summary.perSecond()),
-                                format("%.2f", summary.p50Ms()),
-                                format("%.2f", summary.p99Ms()),
-                                format("%.2f", summary.p999Ms()),
+                                formatLatency(summary.p50Ms()),
+                                formatLatency(summary.p99Ms()),
+                                formatLatency(summary.p999Ms()),
                                 formatMicros(summary.serverMicros()),
                                 formatMicros(summary.clientMicros()),
                                 OperationStats.formatErrors(summary.errors())))
@@ -120,14 +124,16 @@ public final class HtmlReport {
             return;
         }
         List<String> headings = new ArrayList<>(List.of("ratio of rates"));
-        results.plan().outstanding().forEach(callsInFlight -> headings.add(callsInFlight + " outstanding"));
+        List<BenchmarkPlan.Cell> loads = results.plan().cells().stream()
+                .filter(cell -> cell.workload() == workload)
+                .toList();
+        loads.forEach(cell -> headings.add(cell.loadHeading()));
         List<List<Object>> rows = new ArrayList<>();
         for (String registrySystem : registrySystems) {
             for (String otherSystem : otherSystems) {
                 List<Object> cells = new ArrayList<>(List.of(registrySystem + " : " + otherSystem));
-                for (int callsInFlight : results.plan().outstanding()) {
-                    cells.add(ratioCell(ThroughputRatio.compare(
-                            results, new BenchmarkPlan.Cell(workload, callsInFlight), registrySystem, otherSystem)));
+                for (BenchmarkPlan.Cell load : loads) {
+                    cells.add(ratioCell(ThroughputRatio.compare(results, load, registrySystem, otherSystem)));
                 }
                 rows.add(cells);
             }
@@ -203,6 +209,11 @@ public final class HtmlReport {
         return new StatusCell(
                 String.format(Locale.ROOT, "%.2f (%.2f–%.2f)", ratio.medianRatio(), ratio.minRatio(), ratio.maxRatio()),
                 ratio.medianRatio() > 1);
+    }
+
+    private String formatLatency(double ms) {
+        double roundTrips = results.roundTrips(ms);
+        return format("%.2f", ms) + (Double.isFinite(roundTrips) ? format(" (%.2f round trips)", roundTrips) : "");
     }
 
     private static String formatMicros(@Nullable Double micros) {

@@ -10,7 +10,8 @@ import java.util.function.IntConsumer;
  * It can also find out how many keys an earlier run has left.
  */
 public final class KeyLoader {
-    private static final int PUTS_IN_FLIGHT = 64;
+    /** Enough to write 10,000 keys in a few seconds when each put takes 100 ms. */
+    private static final int PUTS_IN_FLIGHT = 256;
     /** Enough batches to keep Raft busy: two log entries can be in flight, and each holds several batches. */
     private static final int BATCHES_IN_FLIGHT = 8;
 

@@ -1,6 +1,7 @@
 package io.meshkit.bench.run.loop;
 
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
@@ -25,6 +26,12 @@ public record OperationStats(Histogram latencyNanos, long elapsedNanos, long ret
 
     public double percentileMs(double percentile) {
         return operations() == 0 ? Double.NaN : latencyNanos.getValueAtPercentile(percentile) / 1e6;
+    }
+
+    OperationStats withError(String code) {
+        Map<String, Long> allErrors = new TreeMap<>(errors);
+        allErrors.merge(code, 1L, Long::sum);
+        return new OperationStats(latencyNanos, elapsedNanos, retries, allErrors);
     }
 
     /** Formats the errors as {@code CODE=count} pairs. */

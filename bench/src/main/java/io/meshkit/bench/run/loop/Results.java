@@ -40,6 +40,7 @@ public final class Results {
     private final List<Sample> warmupSamples = new ArrayList<>();
     private final List<TrickleWindow> trickles = new ArrayList<>();
     private final List<FleetPhase> fleet = new ArrayList<>();
+    private @Nullable MeasuredConditions conditions;
 
     private record CellKey(String system, BenchmarkPlan.Cell cell) {}
 
@@ -89,6 +90,26 @@ public final class Results {
     /** Sets the description that reports show for a system. */
     public void setDescription(String system, String description) {
         descriptionsBySystem.put(system, description);
+    }
+
+    public void setConditions(MeasuredConditions conditions) {
+        this.conditions = conditions;
+    }
+
+    @Nullable
+    MeasuredConditions conditions() {
+        return conditions;
+    }
+
+    boolean hasRoundTripTime() {
+        return conditions != null && conditions.configured().roundTrip().isPositive();
+    }
+
+    /** Converts a latency to multiples of the configured round trip. The result is not finite if there is none. */
+    double roundTrips(double latencyMs) {
+        return conditions == null
+                ? Double.NaN
+                : latencyMs / conditions.configured().roundTripMs();
     }
 
     Map<String, String> systems() {
@@ -152,6 +173,7 @@ public final class Results {
                 "trickles",
                 GSON.toJsonTree(trickles.stream().map(TrickleWindow::toJson).toList()));
         root.add("fleet", GSON.toJsonTree(fleet));
+        root.add("conditions", conditions == null ? JsonNull.INSTANCE : conditions.toJson());
         return JsonWriter.indented(root) + "\n";
     }
 
@@ -172,6 +194,7 @@ public final class Results {
                 "works",
                 GSON.toJsonTree(plan.workloads().stream().map(Workload::label).toList()));
         json.add("outstanding", GSON.toJsonTree(plan.outstanding()));
+        json.add("arrivalsPerSecond", GSON.toJsonTree(plan.arrivals()));
         json.addProperty("warmupMs", plan.warmup().toMillis());
         json.addProperty("durationMs", plan.duration().toMillis());
         json.addProperty("warmupRounds", plan.warmupRounds());
@@ -192,12 +215,9 @@ public final class Results {
         return json;
     }
 
-    private static JsonObject cellJson(List<Sample> rounds) {
+    private JsonObject cellJson(List<Sample> rounds) {
         Summary summary = Summary.of(rounds);
-        JsonObject json = new JsonObject();
-        json.addProperty("system", summary.system());
-        json.addProperty("work", summary.cell().workload().label());
-        json.addProperty("outstanding", summary.cell().outstanding());
+        JsonObject json = cellKeyJson(summary.system(), summary.cell());
         JsonObject median = new JsonObject();
         addMetrics(
                 median,
@@ -209,6 +229,8 @@ public final class Results {
                 summary.serverMicros(),
                 summary.clientMicros(),
                 summary.othersCores());
+        median.addProperty("p50RoundTrips", finiteOrNull(roundTrips(summary.p50Ms())));
+        median.addProperty("p99RoundTrips", finiteOrNull(roundTrips(summary.p99Ms())));
         json.add("median", median);
         json.addProperty("retries", summary.retries());
         json.add("errors", GSON.toJsonTree(summary.errors()));
@@ -218,11 +240,17 @@ public final class Results {
         return json;
     }
 
-    private static JsonObject warmupJson(Sample sample) {
+    private static JsonObject cellKeyJson(String system, BenchmarkPlan.Cell cell) {
         JsonObject json = new JsonObject();
-        json.addProperty("system", sample.system());
-        json.addProperty("work", sample.cell().workload().label());
-        json.addProperty("outstanding", sample.cell().outstanding());
+        json.addProperty("system", system);
+        json.addProperty("work", cell.workload().label());
+        json.addProperty("outstanding", cell.isOpenLoop() ? null : cell.outstanding());
+        json.addProperty("arrivalsPerSecond", cell.isOpenLoop() ? cell.arrivalsPerSecond() : null);
+        return json;
+    }
+
+    private static JsonObject warmupJson(Sample sample) {
+        JsonObject json = cellKeyJson(sample.system(), sample.cell());
         sampleJson(sample).asMap().forEach(json::add);
         return json;
     }

@@ -2,20 +2,26 @@ package io.meshkit.bench.run.loop;
 
 import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.systems.AsyncOperation;
+import io.meshkit.bench.systems.Driver;
+import io.meshkit.bench.systems.LeaseDriver;
 import io.meshkit.bench.systems.Stamps;
 import io.meshkit.bench.systems.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the throughput workloads of a benchmark plan against one or more targets (a system under test with its client).
- * Each round measures every cell (one workload at one number of calls in flight) on every target. This class also
+ * Each round measures every cell (one workload at one load) on every target. This class also
  * writes the keys that the workloads use, and can delete them afterwards.
  */
 public final class Runner {
+    /** The error code of a measurement in which the pinned node may have changed its role. */
+    static final String LEADER_CHANGED = "LEADER_CHANGED";
+
     private static final int DELETES_IN_FLIGHT = 64;
 
     private final BenchmarkPlan plan;
@@ -94,34 +100,70 @@ public final class Runner {
     }
 
     /** Warms up and measures one cell. Returns null if the system does not support the workload. */
-    public @Nullable Sample measure(Target target, BenchmarkPlan.Cell cell, int round) throws InterruptedException {
-        if (cell.workload().kind() == Workload.Kind.WATCH) {
-            try (WatchLoop loop = new WatchLoop(target.driver(), stamps)) {
-                loop.start(plan.watchers(), cell.outstanding());
-                return measure(target, cell, round, loop);
+    public @Nullable Sample measure(Target target, BenchmarkPlan.Cell cell, int round)
+            throws IOException, InterruptedException {
+        Route route = route(target);
+        if (cell.workload() == Workload.WATCH) {
+            try (WatchLoop loop = new WatchLoop(route.client(), stamps)) {
+                loop.start(plan.watchers(), route.watchedWriter(), cell);
+                return measure(target, route, cell, round, loop);
             }
         }
-        AsyncOperation operation = target.driver().operationFor(cell.workload(), stamps);
-        if (operation == null) {
-            return null;
+        if (cell.workload() == Workload.KEEP_ALIVE) {
+            if (!(route.client() instanceof LeaseDriver leaseDriver)) {
+                return null;
+            }
+            try (KeepAlives keepAlives = new KeepAlives()) {
+                keepAlives.grantLeases(leaseDriver);
+                return measure(target, route, cell, round, startLoop(cell, keepAlives));
+            }
         }
-        // Keeps a fixed number of calls in flight, by starting a new one whenever one completes.
-        ClosedLoop loop = new ClosedLoop(operation);
-        loop.start(cell.outstanding());
-        return measure(target, cell, round, loop);
+        AsyncOperation operation = route.client().operationFor(cell.workload(), stamps);
+        return operation == null ? null : measure(target, route, cell, round, startLoop(cell, operation));
     }
 
-    private Sample measure(Target target, BenchmarkPlan.Cell cell, int round, MeasurementWindow.Loop loop)
-            throws InterruptedException {
+    /**
+     * The clients of one measurement.
+     *
+     * @param watchedWriter sends the puts of the watch workload
+     * @param leader the leader for which the clients were chosen, or null if they are not pinned
+     */
+    private record Route(
+            Driver client, Driver watchedWriter, @Nullable String leader) {}
+
+    private static Route route(Target target) throws IOException, InterruptedException {
+        Target.Pinning pinning = target.pinning();
+        if (pinning == null) {
+            return new Route(target.driver(), target.driver(), null);
+        }
+        String leader = pinning.findLeader();
+        return new Route(pinning.clientOf(pinning.chooseNode(leader)), pinning.clientOf(leader), leader);
+    }
+
+    private static MeasurementWindow.Loop startLoop(BenchmarkPlan.Cell cell, AsyncOperation operation) {
+        if (cell.isOpenLoop()) {
+            SteadyLoop loop = new SteadyLoop(cell.arrivalsPerSecond());
+            loop.start(operation);
+            return loop;
+        }
+        ClosedLoop loop = new ClosedLoop(operation);
+        loop.start(cell.outstanding());
+        return loop;
+    }
+
+    private Sample measure(Target target, Route route, BenchmarkPlan.Cell cell, int round, MeasurementWindow.Loop loop)
+            throws IOException, InterruptedException {
         Thread.sleep(plan.warmup().toMillis());
-        String leader = target.driver().leader();
+        String leader = Objects.requireNonNullElseGet(route.leader(), target.driver()::leader);
         MeasurementWindow window = MeasurementWindow.measure(loop, target.nodes(), plan.duration());
+        Target.Pinning pinning = target.pinning();
+        boolean leaderChanged = pinning != null && !pinning.findLeader().equals(leader);
         return new Sample(
                 target.name(),
                 cell,
                 round,
                 leader,
-                window.stats(),
+                leaderChanged ? window.stats().withError(LEADER_CHANGED) : window.stats(),
                 target.nodes().names(),
                 window.cpuTime().nodeNanos(),
                 window.cpuTime().clientNanos(),
@@ -133,14 +175,14 @@ public final class Runner {
     private void printProgress(int measurementNumber, int totalMeasurements, String round, Sample sample) {
         OperationStats stats = sample.stats();
         progress.print(
-                "%3d/%d %s %d %s %s %d: %,.0f/s, p50 %.2f ms, p99 %.2f ms, errors: %s",
+                "%3d/%d %s %d %s %s %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms, errors: %s",
                 measurementNumber,
                 totalMeasurements,
                 round,
                 sample.round(),
                 sample.system(),
                 sample.cell().workload().label(),
-                sample.cell().outstanding(),
+                sample.cell().load(),
                 stats.perSecond(),
                 stats.percentileMs(50),
                 stats.percentileMs(99),

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Recorder;
@@ -13,43 +13,105 @@ import org.HdrHistogram.Recorder;
 /**
  * Generates open-loop benchmark load: it starts operations at a fixed rate, whether or not earlier ones have completed.
  * A stall therefore delays every operation that starts during it, as it would for independent clients.
+ * Latency counts from the scheduled start, so a generator that falls behind hides no delay.
  */
-public final class SteadyLoop {
-    private static final long DRAIN_SECONDS = 15;
+public final class SteadyLoop implements MeasurementWindow.Loop {
+    /** The error code for operations that were not started because too many were in flight. */
+    private static final String BACKLOG = "BACKLOG";
 
-    private SteadyLoop() {}
+    /** Bounds the client's memory when the rate exceeds what the system can serve. */
+    private static final int IN_FLIGHT_MAX = 50_000;
+
+    private static final long DRAIN_MS = 15_000;
+    private static final int SIGNIFICANT_DIGITS = 3;
+
+    private final int perSecond;
+    private final Recorder latency = new Recorder(SIGNIFICANT_DIGITS);
+    private final Map<String, Long> errors = new ConcurrentHashMap<>();
+    private final LongAdder retries = new LongAdder();
+    private final Semaphore slots = new Semaphore(IN_FLIGHT_MAX);
+    private final long startNanos = System.nanoTime();
+    private volatile boolean stopping;
+    private long windowStartNanos = startNanos;
+
+    /** Creates a loop whose schedule begins now. */
+    SteadyLoop(int perSecond) {
+        this.perSecond = perSecond;
+    }
 
     /** Runs the load for the given time, and waits for the remaining operations. */
     public static OperationStats run(AsyncOperation operation, int perSecond, Duration duration)
             throws InterruptedException {
-        // A histogram with three significant digits.
-        Recorder latency = new Recorder(3);
-        Map<String, Long> errors = new ConcurrentHashMap<>();
-        LongAdder retries = new LongAdder();
-        int count = Math.toIntExact(Math.max(1, duration.toMillis() * perSecond / 1000));
-        CountDownLatch unfinished = new CountDownLatch(count);
-        long loopStartNanos = System.nanoTime();
-        for (int i = 1; i <= count; i++) {
-            long startedNanos = System.nanoTime();
-            var unused = operation.start(i).whenComplete((retryCount, failure) -> {
-                if (failure == null) {
-                    latency.recordValue(System.nanoTime() - startedNanos);
-                    retries.add(retryCount);
-                } else {
-                    errors.merge(ClosedLoop.codeOf(failure), 1L, Long::sum);
-                }
-                unfinished.countDown();
-            });
-            TimeUnit.NANOSECONDS.sleep(loopStartNanos + duration.toNanos() / count * i - System.nanoTime());
-        }
-        if (!unfinished.await(DRAIN_SECONDS, TimeUnit.SECONDS)) {
-            // Operations that have not completed by now count as errors.
-            errors.put(ClosedLoop.STALLED, unfinished.getCount());
-        }
+        SteadyLoop loop = new SteadyLoop(perSecond);
+        loop.generate(operation, Math.max(1, duration.toMillis() * perSecond / 1000));
+        Map<String, Long> failures = loop.drain(DRAIN_MS);
         return new OperationStats(
-                latency.getIntervalHistogram(),
-                System.nanoTime() - loopStartNanos,
-                retries.sum(),
-                new TreeMap<>(errors));
+                loop.latency.getIntervalHistogram(), System.nanoTime() - loop.startNanos, loop.retries.sum(), failures);
+    }
+
+    /** Runs the load in the background until {@link #endWindow} is called. */
+    void start(AsyncOperation operation) {
+        Thread.ofPlatform().daemon().name("arrivals").start(() -> {
+            try {
+                generate(operation, Long.MAX_VALUE);
+            } catch (InterruptedException e) {
+                countError(ClosedLoop.codeOf(e));
+            }
+        });
+    }
+
+    /** Returns the {@link System#nanoTime} at which an operation is due. Operations are numbered from 1. */
+    long scheduledNanos(long sequence) {
+        return startNanos + Math.round((sequence - 1) * 1e9 / perSecond);
+    }
+
+    private void generate(AsyncOperation operation, long count) throws InterruptedException {
+        for (long sequence = 1; sequence <= count && !stopping; sequence++) {
+            if (slots.tryAcquire()) {
+                startOne(operation, sequence);
+            } else if (!stopping) {
+                countError(BACKLOG);
+            }
+            TimeUnit.NANOSECONDS.sleep(scheduledNanos(sequence + 1) - System.nanoTime());
+        }
+    }
+
+    private void startOne(AsyncOperation operation, long sequence) {
+        var unused = operation.tryStart(sequence).whenComplete((retryCount, failure) -> {
+            if (failure == null) {
+                latency.recordValue(Math.max(0, System.nanoTime() - scheduledNanos(sequence)));
+                retries.add(retryCount);
+            } else {
+                countError(ClosedLoop.codeOf(failure));
+            }
+            slots.release();
+        });
+    }
+
+    private void countError(String code) {
+        errors.merge(code, 1L, Long::sum);
+    }
+
+    @Override
+    public void beginWindow() {
+        latency.reset();
+        retries.reset();
+        windowStartNanos = System.nanoTime();
+    }
+
+    /** Counts only the successes within the window, so a system that falls behind shows a lower rate. */
+    @Override
+    public OperationStats endWindow(long drainMs) throws InterruptedException {
+        long elapsedNanos = Math.max(1, System.nanoTime() - windowStartNanos);
+        return new OperationStats(latency.getIntervalHistogram(), elapsedNanos, retries.sum(), drain(drainMs));
+    }
+
+    /** Stops the load, waits for the operations in flight, and returns the errors. */
+    private Map<String, Long> drain(long drainMs) throws InterruptedException {
+        stopping = true;
+        if (!slots.tryAcquire(IN_FLIGHT_MAX, drainMs, TimeUnit.MILLISECONDS)) {
+            errors.put(ClosedLoop.STALLED, (long) IN_FLIGHT_MAX - slots.availablePermits());
+        }
+        return new TreeMap<>(errors);
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TextReport {
     private static final String HEADER = "system                       work              outstanding"
-            + "       ops/s    p50 ms    p95 ms    p99 ms  p99.9 ms  server"
+            + "       ops/s    p50 ms    p95 ms    p99 ms  p99.9 ms%s  server"
             + " µs/op  client µs/op  others  retries  errors";
 
     private static final String COUNTS_HEADER = "system                       work              outstanding"
@@ -29,20 +29,21 @@ public final class TextReport {
         List<String> lines = new ArrayList<>();
         if (!results.summaries().isEmpty()) {
             // A summary covers one system and one "cell": a workload at a fixed number of outstanding calls.
-            lines.add(HEADER);
+            lines.add(String.format(Locale.ROOT, HEADER, results.hasRoundTripTime() ? "   p50 RTT   p99 RTT" : ""));
         }
         for (Summary summary : results.summaries()) {
             lines.add(String.format(
                             Locale.ROOT,
-                            "%-28s %-17s %11d %11.0f %9.2f %9.2f %9.2f %9.2f  %12s  %12s %7.2f %8d  %s",
+                            "%-28s %-17s %11s %11.0f %9.2f %9.2f %9.2f %9.2f%s  %12s  %12s %7.2f %8d  %s",
                             summary.system(),
                             summary.cell().workload().label(),
-                            summary.cell().outstanding(),
+                            summary.cell().load(),
                             summary.perSecond(),
                             summary.p50Ms(),
                             summary.p95Ms(),
                             summary.p99Ms(),
                             summary.p999Ms(),
+                            formatRoundTrips(results, summary),
                             formatMicros(summary.serverMicros()),
                             formatMicros(summary.clientMicros()),
                             summary.othersCores(),
@@ -89,6 +90,10 @@ public final class TextReport {
                             .map(node -> node.getKey() + " " + node.getValue() / (1 << 20) + " MiB")
                             .collect(Collectors.joining(", ")));
         }
+        MeasuredConditions conditions = results.conditions();
+        if (conditions != null) {
+            lines.add(conditions.describe());
+        }
         FsyncLatency fsyncLatency = results.disk();
         if (fsyncLatency != null) {
             lines.add(String.format(
@@ -113,10 +118,10 @@ public final class TextReport {
             if (operations > 0 && !counts.equals(KernelCounts.NONE)) {
                 lines.add(String.format(
                         Locale.ROOT,
-                        "%-28s %-17s %11d %20.2f %20.2f %17.0f %21.2f",
+                        "%-28s %-17s %11s %20.2f %20.2f %17.0f %21.2f",
                         summary.system(),
                         summary.cell().workload().label(),
-                        summary.cell().outstanding(),
+                        summary.cell().load(),
                         counts.ioCalls() / operations,
                         counts.contextSwitches() / operations,
                         counts.writtenBytes() / operations,
@@ -127,6 +132,16 @@ public final class TextReport {
             lines.addAll(0, List.of("", COUNTS_HEADER));
         }
         return lines;
+    }
+
+    private static String formatRoundTrips(Results results, Summary summary) {
+        return results.hasRoundTripTime()
+                ? String.format(
+                        Locale.ROOT,
+                        " %9.2f %9.2f",
+                        results.roundTrips(summary.p50Ms()),
+                        results.roundTrips(summary.p99Ms()))
+                : "";
     }
 
     private static String formatMicros(@Nullable Double micros) {

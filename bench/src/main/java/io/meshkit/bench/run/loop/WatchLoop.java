@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -16,11 +17,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Recorder;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Generates the load of the watch workload: many watches on all keys, and a closed loop of puts (each completed put
- * starts the next). It counts deliveries, and measures the time from the start of a put until a watch's callback
- * receives it.
+ * Generates the load of the watch workload: many watches on all keys, and a closed or open loop of puts. It counts
+ * deliveries, and measures the time from the start of a put until a watch's callback receives it.
  *
  * <p>If a key is written again before its previous put is delivered, the earlier latency is understated. With thousands
  * of keys this affects a few percent of the puts at most, and all benchmarked systems equally.
@@ -41,7 +42,7 @@ final class WatchLoop implements MeasurementWindow.Loop, AutoCloseable {
     private final Recorder deliveryLatency = new Recorder(TimeUnit.MINUTES.toNanos(2), 3);
     private final LongAdder deliveredEvents = new LongAdder();
     private final LongAdder acknowledgedPuts = new LongAdder();
-    private final ClosedLoop puts;
+    private MeasurementWindow.@Nullable Loop puts;
 
     WatchLoop(Driver driver, Stamps valueSeeds) {
         this(driver, valueSeeds, DELIVERY_TIMEOUT);
@@ -53,27 +54,27 @@ final class WatchLoop implements MeasurementWindow.Loop, AutoCloseable {
         this.valueSeeds = valueSeeds;
         this.deliveryTimeout = deliveryTimeout;
         this.putStartNanosByKey = new AtomicLongArray(driver.keys());
-        this.puts = new ClosedLoop(sequence -> put());
     }
 
-    private CompletableFuture<Integer> put() {
+    private CompletableFuture<Integer> put(Driver writer, long startNanos) {
         int key = ThreadLocalRandom.current().nextInt(driver.keys());
-        putStartNanosByKey.set(key, System.nanoTime());
-        return driver.put(key, valueSeeds.next()).thenApply(retries -> {
+        putStartNanosByKey.set(key, startNanos);
+        return writer.put(key, valueSeeds.next()).thenApply(retries -> {
             acknowledgedPuts.increment();
             return retries;
         });
     }
 
     private void onDelivered(int key) {
-        deliveredEvents.increment();
-        if (key >= 0 && key < putStartNanosByKey.length()) {
+        // Ignores late events of writes that preceded this loop.
+        if (key >= 0 && key < putStartNanosByKey.length() && putStartNanosByKey.get(key) != 0) {
+            deliveredEvents.increment();
             deliveryLatency.recordValue(Math.max(0, System.nanoTime() - putStartNanosByKey.get(key)));
         }
     }
 
-    /** Sets up the watches, then starts the puts. */
-    void start(int watchers, int outstanding) throws InterruptedException {
+    /** Sets up the watches, then starts the cell's load of puts through the writer. */
+    void start(int watchers, Driver writer, BenchmarkPlan.Cell cell) throws InterruptedException {
         List<CompletableFuture<AutoCloseable>> pendingWatches = new ArrayList<>();
         for (int i = 0; i < watchers; i++) {
             pendingWatches.add(driver.watch(this::onDelivered));
@@ -85,21 +86,29 @@ final class WatchLoop implements MeasurementWindow.Loop, AutoCloseable {
                 throw new IllegalStateException("a watch could not be set up", e);
             }
         }
-        puts.start(outstanding);
+        if (cell.isOpenLoop()) {
+            SteadyLoop loop = new SteadyLoop(cell.arrivalsPerSecond());
+            loop.start(sequence -> put(writer, loop.scheduledNanos(sequence)));
+            puts = loop;
+        } else {
+            ClosedLoop loop = new ClosedLoop(sequence -> put(writer, System.nanoTime()));
+            loop.start(cell.outstanding());
+            puts = loop;
+        }
     }
 
     /** Starts the measurement, and discards the latencies recorded during the warm-up. */
     @Override
     public void beginWindow() {
         deliveryLatency.getIntervalHistogram();
-        puts.beginWindow();
+        Objects.requireNonNull(puts).beginWindow();
     }
 
     /** Stops the puts, waits for their events, and returns statistics in which each delivery is one operation. */
     @Override
     public OperationStats endWindow(long drainMs) throws InterruptedException {
         var latencies = deliveryLatency.getIntervalHistogram();
-        OperationStats putStats = puts.endWindow(drainMs);
+        OperationStats putStats = Objects.requireNonNull(puts).endWindow(drainMs);
         Map<String, Long> errors = new TreeMap<>(putStats.errors());
         Poller.await(deliveryTimeout.toMillis(), POLL_MS, () -> missingDeliveries() <= 0);
         if (missingDeliveries() > 0) {

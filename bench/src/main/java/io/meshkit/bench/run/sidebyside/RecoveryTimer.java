@@ -59,13 +59,13 @@ final class RecoveryTimer {
         }
     }
 
-    /** Returns the leader's name. Writes first, because the client's cached leader may predate an election. */
-    private String findLeader(Driver driver) throws IOException, InterruptedException {
+    /** Returns the leader's name. Writes first, to wait for the end of any election. */
+    String findLeader(Driver driver) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         String leader = "";
         while (leader.isEmpty()) {
             requireServing(AvailabilityProbe.nanosUntilPut(driver, stamps, System.nanoTime(), TIMEOUT_SECONDS));
-            leader = driver.leader();
+            leader = driver.queryLeader();
             if (leader.isEmpty() && System.nanoTime() > deadlineNanos) {
                 throw new IOException(
                         "writes are acknowledged, and after " + TIMEOUT_SECONDS + " s the leader is still unknown");
@@ -91,9 +91,13 @@ final class RecoveryTimer {
     /** Waits until the node serves a local read. */
     void awaitMember(SystemUnderTest system, String node) throws IOException, InterruptedException {
         try (Driver driver = system.openDriver(dataset, "", List.of(node))) {
-            if (AvailabilityProbe.nanosUntilLocalRead(driver, System.nanoTime(), TIMEOUT_SECONDS) < 0) {
-                throw new IOException(node + " does not answer within " + TIMEOUT_SECONDS + " s");
-            }
+            awaitLocalRead(driver, node);
+        }
+    }
+
+    static void awaitLocalRead(Driver driver, String node) throws IOException, InterruptedException {
+        if (AvailabilityProbe.nanosUntilLocalRead(driver, System.nanoTime(), TIMEOUT_SECONDS) < 0) {
+            throw new IOException(node + " does not answer within " + TIMEOUT_SECONDS + " s");
         }
     }
 

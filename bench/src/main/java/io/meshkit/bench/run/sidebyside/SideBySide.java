@@ -3,6 +3,7 @@ package io.meshkit.bench.run.sidebyside;
 import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.fleet.FleetRun;
 import io.meshkit.bench.run.loop.BenchmarkPlan;
+import io.meshkit.bench.run.loop.MeasuredConditions;
 import io.meshkit.bench.run.loop.Results;
 import io.meshkit.bench.run.loop.Runner;
 import io.meshkit.bench.run.loop.Target;
@@ -17,6 +18,8 @@ import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.SystemKind;
 import io.meshkit.bench.systems.SystemUnderTest;
 import io.meshkit.bench.systems.Workload;
+import io.meshkit.process.Conditions;
+import io.meshkit.process.RoundTripProbe;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,12 +44,16 @@ import org.jspecify.annotations.Nullable;
 public final class SideBySide {
     private static final int PORTS_PER_SYSTEM = 100;
 
+    /** The transport of a client that has no choice of transports. */
+    private static final String ONLY_TRANSPORT = "";
+
     private final BenchmarkPlan plan;
     private final Trickle trickle;
     private final FleetRun.Size fleetSize;
     private final Dataset dataset;
     private final List<SystemKind> systemKinds;
     private final List<String> transports;
+    private final List<Via> routes;
     private final Path dataDirectory;
     private final int basePort;
     private final Progress progress;
@@ -55,6 +62,7 @@ public final class SideBySide {
      * Prepares a run.
      *
      * @param transports the transports of the registry's client, each of which is measured separately
+     * @param routes the nodes that the clients call, each of which is measured separately
      * @param dataDirectory the directory for the systems' data; it must be empty or missing, and is deleted at the end
      */
     public SideBySide(
@@ -64,6 +72,7 @@ public final class SideBySide {
             Dataset dataset,
             List<SystemKind> systemKinds,
             List<String> transports,
+            List<Via> routes,
             Path dataDirectory,
             int basePort,
             Progress progress) {
@@ -73,13 +82,18 @@ public final class SideBySide {
         this.dataset = dataset;
         this.systemKinds = List.copyOf(systemKinds);
         this.transports = List.copyOf(transports);
+        this.routes = List.copyOf(routes);
         this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
         this.basePort = basePort;
         this.progress = progress;
     }
 
-    /** Runs all workloads, and rewrites the file with the results after every measurement. */
-    public Results run(Path file) throws IOException, InterruptedException {
+    /**
+     * Runs all workloads, and rewrites the file with the results after every measurement.
+     *
+     * @param conditions those of the sandbox in which this process runs, for the report
+     */
+    public Results run(Path file, Conditions conditions) throws IOException, InterruptedException {
         requireEmpty(dataDirectory);
         Files.createDirectories(dataDirectory);
         Map<SystemKind, SystemUnderTest> systems = new LinkedHashMap<>();
@@ -92,6 +106,9 @@ public final class SideBySide {
             }
             Results results =
                     new Results(plan, Machine.current("", List.of()), FsyncLatency.probe(dataDirectory), Instant.now());
+            if (!conditions.isNone()) {
+                results.setConditions(new MeasuredConditions(conditions, RoundTripProbe.medianMs(conditions)));
+            }
             if (plan.needsKeys()) {
                 measureThroughputAndRecovery(systems, results, file);
             }
@@ -133,7 +150,7 @@ public final class SideBySide {
                 progress.print("%s: starting", system.getKey().label());
                 system.getValue().start();
                 recoveryTimer.awaitServing(system.getValue());
-                for (Target target : openTargets(system.getKey(), system.getValue(), transports)) {
+                for (Target target : openTargets(system.getKey(), system.getValue(), transports, routes)) {
                     targets.add(target);
                     results.setDescription(target.name(), system.getValue().description());
                 }
@@ -142,7 +159,7 @@ public final class SideBySide {
             runner.loadKeys();
             runner.run(results, file);
         } finally {
-            targets.forEach(target -> target.driver().close());
+            targets.forEach(Target::close);
         }
         for (int round = 1; round <= plan.rounds(); round++) {
             for (Workload workload : plan.recoveryWorkloads()) {
@@ -170,7 +187,10 @@ public final class SideBySide {
                 system.getValue().stop();
                 system.getValue().start();
                 new RecoveryTimer(dataset).awaitServing(system.getValue());
-                targets.addAll(0, openTargets(system.getKey(), system.getValue(), transports.subList(0, 1)));
+                targets.addAll(
+                        0,
+                        openTargets(
+                                system.getKey(), system.getValue(), transports.subList(0, 1), List.of(Via.DEFAULT)));
             }
             for (int number = 1; number <= trickle.windows(); number++) {
                 for (TrickleWindow window : trickle.measure(targets, rate, number)) {
@@ -180,7 +200,7 @@ public final class SideBySide {
                 Files.writeString(file, results.toJson());
             }
         } finally {
-            targets.forEach(target -> target.driver().close());
+            targets.forEach(Target::close);
         }
     }
 
@@ -248,34 +268,40 @@ public final class SideBySide {
                 ProcFiles.ofThisMachine());
     }
 
-    /**
-     * Opens the targets to measure, each a client of the system. The registry gets one client per transport, which
-     * selects a node itself. An etcd or ZooKeeper client connects only to the leader, which is fastest for those
-     * systems.
-     */
-    private List<Target> openTargets(SystemKind kind, SystemUnderTest system, List<String> clientTransports)
+    /** Opens the targets to measure: one for each route, and for the registry also for each transport. */
+    private List<Target> openTargets(
+            SystemKind kind, SystemUnderTest system, List<String> clientTransports, List<Via> clientRoutes)
             throws IOException {
         LocalNodes nodes = nodesOf(kind, system);
         List<Target> targets = new ArrayList<>();
-        if (kind.isRegistry()) {
-            for (String transport : clientTransports) {
-                Driver driver = system.openDriver(dataset, transport, system.nodeNames());
-                // The last argument makes only the system's first target write the initial keys.
-                targets.add(new Target(kind.label() + "/" + transport, driver, nodes, targets.isEmpty()));
+        for (String transport : kind.isRegistry() ? clientTransports : List.of(ONLY_TRANSPORT)) {
+            String name = kind.isRegistry() ? kind.label() + "/" + transport : kind.label();
+            for (Via via : clientRoutes) {
+                boolean writesKeys = targets.isEmpty();
+                Driver driver = system.openDriver(dataset, transport, defaultNodes(kind, system));
+                if (via == Via.DEFAULT) {
+                    targets.add(new Target(name, driver, nodes, writesKeys));
+                } else {
+                    PinnedClients pinning = new PinnedClients(system, dataset, transport, via, driver);
+                    targets.add(new Target(name + "@" + via.label(), driver, nodes, writesKeys, pinning));
+                }
             }
-            return targets;
         }
-        // The empty transport argument is a placeholder: only the registry's client has a choice of transports.
-        String leader;
-        try (Driver probeDriver = system.openDriver(dataset, "", system.nodeNames())) {
-            leader = probeDriver.leader();
-        }
-        targets.add(new Target(
-                kind.label(),
-                system.openDriver(dataset, "", leader.isEmpty() ? system.nodeNames() : List.of(leader)),
-                nodes,
-                true));
         return targets;
+    }
+
+    /**
+     * Returns the nodes that a client may call. The registry's client selects a node itself. An etcd or ZooKeeper client
+     * connects only to the leader, which is fastest for those systems.
+     */
+    private List<String> defaultNodes(SystemKind kind, SystemUnderTest system) throws IOException {
+        if (kind.isRegistry()) {
+            return system.nodeNames();
+        }
+        try (Driver probeDriver = system.openDriver(dataset, ONLY_TRANSPORT, system.nodeNames())) {
+            String leader = probeDriver.leader();
+            return leader.isEmpty() ? system.nodeNames() : List.of(leader);
+        }
     }
 
     private static void requireEmpty(Path directory) throws IOException {

@@ -16,6 +16,7 @@ class BenchmarkPlanTest {
         BenchmarkPlan plan = new BenchmarkPlan(
                 List.of(Workload.PUT, Workload.LIST),
                 List.of(1, 64),
+                /* arrivals= */ List.of(),
                 Duration.ZERO,
                 Duration.ofSeconds(1),
                 0,

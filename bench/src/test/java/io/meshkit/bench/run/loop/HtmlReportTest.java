@@ -7,6 +7,7 @@ import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.systems.Workload;
+import io.meshkit.process.Conditions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,7 @@ class HtmlReportTest {
             new BenchmarkPlan(
                     List.of(Workload.PUT, Workload.FAILOVER),
                     List.of(64),
+                    /* arrivals= */ List.of(),
                     Duration.ofSeconds(3),
                     Duration.ofSeconds(10),
                     3,
@@ -31,6 +33,22 @@ class HtmlReportTest {
             new Machine(2, "os", "vm <x>", "", List.of()),
             new FsyncLatency(Path.of("data"), 1000, 0.1, 0.5),
             Instant.parse("2026-01-01T00:00:00Z"));
+
+    @Test
+    void reports_withRoundTripTime_showTheConditionsAndRoundTrips() {
+        results.add(sample("etcd", 1, 100));
+        assertThat(TextReport.format(results) + HtmlReport.render(results)).doesNotContain("RTT", "round trip");
+        assertThat(results.toJson()).contains("\"p50RoundTrips\": null", "\"conditions\": null");
+
+        Duration halfTheLatency =
+                Duration.ofNanos(Math.round(results.summaries().getFirst().p50Ms() * 1e6 / 2));
+        results.setConditions(new MeasuredConditions(new Conditions(halfTheLatency, Duration.ofMillis(20), 1), 40.25));
+
+        String conditions = "20 ms added to each sync, 1 % packet loss. Measured round trip: 40.25 ms.";
+        assertThat(TextReport.format(results)).contains("p50 RTT", " 2.00 ", conditions);
+        assertThat(HtmlReport.render(results)).contains("(2.00 round trips)", conditions);
+        assertThat(results.toJson()).contains("\"measuredRttMs\": 40.25").doesNotContain("\"p50RoundTrips\": null");
+    }
 
     @Test
     void of_twoSystems_showsTheRatioOfMediansAndItsSpread() {

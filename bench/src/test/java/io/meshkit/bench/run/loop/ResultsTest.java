@@ -22,6 +22,7 @@ class ResultsTest {
     private static final BenchmarkPlan PLAN = new BenchmarkPlan(
             List.of(Workload.PUT, Workload.LIST),
             List.of(64),
+            /* arrivals= */ List.of(),
             Duration.ofSeconds(3),
             Duration.ofSeconds(10),
             1,
@@ -71,7 +72,8 @@ class ResultsTest {
                         "times",
                         "warmups",
                         "trickles",
-                        "fleet");
+                        "fleet",
+                        "conditions");
         assertThat(json.get("format").getAsString()).isEqualTo("meshkit.bench/1");
         assertThat(json.getAsJsonObject("plan").get("durationMs").getAsLong()).isEqualTo(10_000);
         assertThat(json.getAsJsonObject("disk").get("p99Ms").getAsDouble()).isEqualTo(0.5);

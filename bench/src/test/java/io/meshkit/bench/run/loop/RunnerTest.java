@@ -9,6 +9,7 @@ import io.meshkit.bench.run.quorum.LocalNodes;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.run.quorum.ProcFiles;
 import io.meshkit.bench.run.quorum.Progress;
+import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Workload;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,7 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,10 +31,63 @@ class RunnerTest {
     @TempDir
     Path root;
 
+    private final BenchmarkPlan plan = new BenchmarkPlan(
+            List.of(Workload.PUT),
+            List.of(1),
+            /* arrivals= */ List.of(),
+            Duration.ZERO,
+            Duration.ofMillis(20),
+            2,
+            1,
+            2,
+            100,
+            1);
+
+    @Test
+    void measure_atAFollower_reportsAnElectionAndChoosesAgain() throws Exception {
+        MapDriver nodeA = new MapDriver();
+        MapDriver nodeB = new MapDriver();
+        Iterator<String> leaders = List.of("a", "b", "b", "b").iterator();
+        Target.Pinning pinning = new Target.Pinning() {
+            @Override
+            public String findLeader() {
+                return leaders.next();
+            }
+
+            @Override
+            public String chooseNode(String leader) {
+                return leader.equals("a") ? "b" : "a";
+            }
+
+            @Override
+            public Driver clientOf(String node) {
+                return node.equals("a") ? nodeA : nodeB;
+            }
+
+            @Override
+            public void close() {}
+        };
+        Target target = new Target(
+                "map",
+                nodeA,
+                new LocalNodes(root, List.of(), ProcFiles.ofThisMachine()),
+                /* writesKeys= */ false,
+                pinning);
+        Runner runner = new Runner(plan, List.of(target), new Progress(new PrintWriter(new StringWriter())));
+        BenchmarkPlan.Cell puts = plan.cells().getFirst();
+
+        Sample duringElection = Objects.requireNonNull(runner.measure(target, puts, 1));
+        assertThat(duringElection.stats().errors()).containsOnlyKeys(Runner.LEADER_CHANGED);
+        assertThat(nodeA.records).isEmpty();
+        assertThat(nodeB.records).isNotEmpty();
+
+        Sample afterElection = Objects.requireNonNull(runner.measure(target, puts, 2));
+        assertThat(afterElection.stats().errors()).isEmpty();
+        assertThat(nodeA.records).isNotEmpty();
+    }
+
     @Test
     void run_warmupRounds_areInTheFileAndInNoFigure() throws Exception {
-        BenchmarkPlan plan = new BenchmarkPlan(
-                List.of(Workload.PUT), List.of(1), Duration.ZERO, Duration.ofMillis(20), 2, 1, 2, 100, 1);
         Results results = new Results(plan, Machine.current("", List.of()), null, Instant.EPOCH);
         StringWriter said = new StringWriter();
         Runner runner = new Runner(
