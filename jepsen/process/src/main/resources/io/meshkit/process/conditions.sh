@@ -16,13 +16,16 @@ if [ -n "$device" ]; then
     for setting in all/rp_filter=0 default/rp_filter=0 all/accept_local=1 all/route_localnet=1; do
         echo "${setting#*=}" >"/proc/sys/net/ipv4/conf/${setting%=*}"
     done
+    # The kernel does not forward a packet that it has already matched to a local socket.
+    echo 0 >/proc/sys/net/ipv4/ip_early_demux
     # The device has no offloads, so the kernel splits all data into packets of the MTU. The benchmarks use loopback addresses,
     # and the fault tests 10.77.0.0/16. The rules send a packet to the device once, and then route it as usual.
     ip -batch - <<END
 tuntap add dev $device mode tun
 link set dev $device mtu 1500 txqueuelen 16384 up
 route add table 1 127.0.0.0/8 dev $device src 127.0.0.1
-route add table 1 10.77.0.0/16 dev $device
+address add 10.77.0.1/32 dev $device
+route add table 1 10.77.0.0/16 dev $device src 10.77.0.1
 rule add priority 4 table local
 rule add priority 1 iif $device goto 4
 rule add priority 2 ipproto tcp table 1

@@ -79,8 +79,10 @@ class ConditionsIT {
 
     static final class CheckDelays {
         public static void main(String[] args) throws Exception {
-            assertThat(NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses))
-                    .containsExactly(LOOPBACK);
+            assertThat(NetworkInterface.networkInterfaces()
+                            .filter(device -> device.inetAddresses().findAny().isPresent()))
+                    .extracting(NetworkInterface::getName)
+                    .containsOnly("lo", Conditions.DEVICE);
             assertThat(RoundTripProbe.medianMs(SLOW)).isGreaterThanOrEqualTo(SLOW.roundTripMs());
             try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK);
                     Socket client = new Socket()) {
