@@ -291,8 +291,8 @@ public final class SideBySide {
     }
 
     /**
-     * Returns the nodes that a client may call. The registry's client selects a node itself. An etcd or ZooKeeper client
-     * connects only to the leader, which is fastest for those systems.
+     * Returns the nodes that a client may call. The registry's client selects a node itself. An etcd or ZooKeeper
+     * client connects only to the leader, which is fastest for those systems.
      */
     private List<String> defaultNodes(SystemKind kind, SystemUnderTest system) throws IOException {
         if (kind.isRegistry()) {
