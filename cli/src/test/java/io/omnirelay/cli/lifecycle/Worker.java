@@ -16,6 +16,11 @@ final class Worker {
     /** The arguments are the shared directory, the worker's number, and the nodes' base port. */
     public static void main(String[] args) throws Exception {
         var unused = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
+        // The nodes' threads would keep this JVM alive, and the test would wait for its time limit.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace(System.out);
+            System.exit(1);
+        });
         Path directory = Path.of(args[0]);
         int number = Integer.parseInt(args[1]);
         Hosts.Network network = new Hosts.Network(number, Integer.parseInt(args[2]));
