@@ -28,6 +28,7 @@ public final class FollowerLink {
     private final GrpcServerMetrics metrics;
     private final long responseTimeoutMs;
     private volatile @Nullable LeaderEnd activeLink;
+    private volatile @Nullable LeaderEnd lastLink;
 
     // Written only with the lock held.
     private volatile @Nullable CompletableFuture<LeaderEnd> pendingLink;
@@ -48,17 +49,27 @@ public final class FollowerLink {
         return currentLink().isPresent();
     }
 
+    /** Returns true if no entries may be sent over gRPC at present. */
+    public boolean blocksGrpc() {
+        return isInUse() || (appender.hasPendingDataRequests() && (isResending() || isReadyToTakeOver()));
+    }
+
     /**
-     * Returns true if no entries may be sent over gRPC, because a link is in use or is about to take over. It can do so
-     * only once gRPC has no entries in flight, which would never happen by itself on a busy, distant follower.
+     * Returns true while gRPC resends what a closed link had in flight. The follower refuses entries that it has
+     * committed meanwhile, and requests that were pipelined behind a refused one would cause further refusals.
      */
-    public boolean replacesGrpc() {
+    private boolean isResending() {
+        LeaderEnd link = lastLink;
+        return link != null && appender.getFollower().getMatchIndex() < link.lastSentIndex();
+    }
+
+    /** A new link waits until gRPC has no entries in flight, which never happens by itself on a busy, slow network. */
+    private boolean isReadyToTakeOver() {
         CompletableFuture<LeaderEnd> next = pendingLink;
-        return isInUse()
-                || (next != null
-                        && next.state() == Future.State.SUCCESS
-                        && next.resultNow().isOpen()
-                        && appender.hasPendingDataRequests());
+        return next != null
+                && next.state() == Future.State.SUCCESS
+                && next.resultNow().isOpen()
+                && LinkFeed.isUpToDate(appender);
     }
 
     /** Returns true if the follower lags so far that it may soon be too far behind for a link. Takes no lock. */
@@ -155,7 +166,10 @@ public final class FollowerLink {
             nextTryNanos = nowNanos + backoffNanos;
         }
         if (pendingLink != null && pendingLink.isDone() && !appender.hasPendingDataRequests()) {
-            activeLink = pendingLink.isCompletedExceptionally() ? null : pendingLink.resultNow();
+            if (!pendingLink.isCompletedExceptionally()) {
+                lastLink = pendingLink.resultNow();
+                activeLink = lastLink;
+            }
             pendingLink = null;
         } else if (pendingLink == null && !stopped && nowNanos - nextTryNanos >= 0) {
             nextTryNanos = nowNanos + backoffNanos;

@@ -89,6 +89,10 @@ final class LeaderEnd extends LinkEnd {
         return pendingAppends.longestWaitNanos();
     }
 
+    long lastSentIndex() {
+        return requestBuilder.lastSentIndex();
+    }
+
     NetworkDelays delays() {
         long roundTripNanos = roundTrip.nanos();
         return new NetworkDelays(

@@ -44,15 +44,21 @@ final class LinkFeed {
     /** Returns true if the follower has acknowledged an entry in this term and lags only slightly. */
     static boolean isUpToDate(LogAppender appender) {
         FollowerInfo follower = appender.getFollower();
+        long storedIndex = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
         return follower.getMatchIndex() >= 0
                 && follower.getNextIndex() > follower.getMatchIndex()
-                && appender.getRaftLog().getNextIndex() - follower.getMatchIndex() - 1 <= LAG_ENTRIES_MAX
+                && appender.getRaftLog().getNextIndex() - storedIndex - 1 <= LAG_ENTRIES_MAX
                 && !appender.getLeaderState().isFollowerBootstrapping(follower);
     }
 
     /** Returns the index of the first entry that has been sent neither on this link nor over gRPC. */
     private long nextIndex() {
         return Math.max(lastSentIndex + 1, follower.getNextIndex());
+    }
+
+    /** May be called on any thread. */
+    long lastSentIndex() {
+        return lastSentIndex;
     }
 
     /** Returns true if there are unsent entries. May be called on any thread. */

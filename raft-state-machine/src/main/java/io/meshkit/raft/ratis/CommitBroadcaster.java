@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * index to followers when no append will carry it soon.
  *
  * <p>A follower normally learns of a commit from the next append or heartbeat. On an idle log that takes up to half an
- * election timeout, and its reads and watches would lag as long. While entries are being replicated, this class sends
- * nothing. Thread-safe.
+ * election timeout, and its reads and watches would lag as long. Links send most notices themselves; this class
+ * sends those that they have left out. Thread-safe.
  */
 final class CommitBroadcaster {
     /** A follower that has not answered for this long gets no extra heartbeat: it may be down. */
@@ -151,6 +151,8 @@ final class CommitBroadcaster {
             // Wake the appenders again: one that missed a signal just before it slept would wait for the next
             // heartbeat.
             appenders.forEach(LogAppender::notifyLogAppender);
+            // A nearby follower may have received the uncommitted entries long before this commit.
+            appenders.forEach(appender -> appender.link().sendCommit());
             return false;
         }
         boolean allSent = true;

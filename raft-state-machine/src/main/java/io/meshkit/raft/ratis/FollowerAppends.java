@@ -65,7 +65,8 @@ final class FollowerAppends {
                 .whenComplete((reply, failure) -> {
                     thisAppend.complete(true);
                     if (failure == null && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
-                        onStored(new Acknowledgement(request.getLeaderTerm(), reply.getMatchIndex()));
+                        lastStored = new Acknowledgement(request.getLeaderTerm(), reply.getMatchIndex());
+                        repeatDeferredHeartbeat();
                     }
                 });
     }
@@ -78,6 +79,7 @@ final class FollowerAppends {
         // The entry that it names as previous may still be queued, and Ratis would report a gap. Without that
         // reference, the heartbeat commits nothing.
         deferredHeartbeat.set(request);
+        repeatDeferredHeartbeat();
         return appendNow(request.toBuilder().clearPreviousLog().build());
     }
 
@@ -87,8 +89,7 @@ final class FollowerAppends {
                 && heartbeat.getPreviousLog().getIndex() <= stored.index();
     }
 
-    private void onStored(Acknowledgement stored) {
-        lastStored = stored;
+    private void repeatDeferredHeartbeat() {
         AppendEntriesRequestProto heartbeat = deferredHeartbeat.get();
         if (heartbeat != null && followsStoredEntry(heartbeat) && deferredHeartbeat.compareAndSet(heartbeat, null)) {
             // The heartbeat has had its reply. If it fails now, a later request brings the commit index.
@@ -108,16 +109,24 @@ final class FollowerAppends {
 
     private CompletableFuture<AppendEntriesReplyProto> appendNow(AppendEntriesRequestProto request) {
         try {
+            RaftLog log = server.getDivision(group).getRaftLog();
             if (isForThisMember(request.getServerRequest())) {
-                acknowledgements.onAppendReceived(
-                        request, server.getDivision(group).getRaftLog());
+                acknowledgements.onAppendReceived(request, log);
             }
             // The commit index is capped at the request's last entry, as Raft requires but Ratis does not ensure.
             return server.appendEntriesAsync(CommitCeiling.capCommitIndex(request))
-                    .thenApply(reply -> recheckTerm(reply, request.getLeaderTerm()));
+                    .thenApply(reply -> recheckTerm(withStoredCommit(reply, log), request.getLeaderTerm()));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Ratis replies with the requested commit index, even if it has committed less because a sync is pending. */
+    private static AppendEntriesReplyProto withStoredCommit(AppendEntriesReplyProto reply, RaftLog log) {
+        long commitIndex = log.getLastCommittedIndex();
+        return reply.getFollowerCommit() <= commitIndex
+                ? reply
+                : reply.toBuilder().setFollowerCommit(commitIndex).build();
     }
 
     /** Checks the addressee, because a reused address can receive appends for another member or quorum. */

@@ -104,7 +104,7 @@ final class LinkAwareAppender extends GrpcLogAppender {
 
     @Override
     public boolean hasAppendEntries() {
-        return !link.replacesGrpc() && super.hasAppendEntries();
+        return !link.blocksGrpc() && super.hasAppendEntries();
     }
 
     @Override
@@ -143,7 +143,7 @@ final class LinkAwareAppender extends GrpcLogAppender {
             resetHeartbeatTrigger();
             return null;
         }
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || link.replacesGrpc());
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || link.blocksGrpc());
         return request == null
                 ? null
                 : AcknowledgedIndex.writeTo(request.toBuilder(), acknowledged().index())

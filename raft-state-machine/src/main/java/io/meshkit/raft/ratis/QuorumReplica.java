@@ -149,6 +149,7 @@ public final class QuorumReplica implements RatisReplica {
                         core.progressWatch()::checkProgress,
                         now -> core.staleDirectoryCheck().sweep(this::membership, config.self()),
                         this::sweepLeaderWatch,
+                        now -> leadership.refresh(),
                         now -> isCommitBroadcastDone = core.broadcaster().broadcast(division),
                         now -> core.leaderSignal().observe(leadership.leader())));
         core.diskMonitor().start(admin);
@@ -157,8 +158,7 @@ public final class QuorumReplica implements RatisReplica {
     private Pacer entryPacer() {
         int configuredMax = config.limits().entriesInFlightMax();
         return configuredMax == RaftLimits.ADAPTIVE
-                ? AdaptivePacer.forLogEntries(
-                        () -> core.broadcaster().delays(leadership.voters().getFirst()))
+                ? AdaptivePacer.forLogEntries(() -> core.broadcaster().delays(leadership.recentVoters()))
                 : Pacer.fixed(configuredMax);
     }
 

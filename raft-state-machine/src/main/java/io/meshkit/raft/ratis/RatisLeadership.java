@@ -54,6 +54,15 @@ final class RatisLeadership implements Leadership.Source {
         return configuration().voters();
     }
 
+    /** Returns the voters as of the last {@link #refresh} or later. Unlike {@link #voters}, it takes no lock of Ratis. */
+    Set<NodeId> recentVoters() {
+        return cachedConfiguration.voters().getFirst();
+    }
+
+    void refresh() {
+        var unused = configuration();
+    }
+
     @SuppressWarnings("ReferenceEquality") // Compares by identity, because Ratis's equals() ignores the addresses.
     private CachedConfiguration configuration() {
         RaftConfiguration currentConfiguration = division.getRaftConf();

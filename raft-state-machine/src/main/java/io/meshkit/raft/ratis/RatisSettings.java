@@ -96,8 +96,8 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
         // Sync after every entry, so that a power loss tears at most the last one. Otherwise a complete entry could
-        // follow a torn one, which LogFiles would mistake for damage to acknowledged entries. This slows only members
-        // that are catching up.
+        // follow a torn one, which LogFiles would mistake for damage to acknowledged entries. The leader batches
+        // commands, so it need not write entries faster than the disks can sync them.
         RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
         // Disable Ratis's own ordering of a follower's appends, because this project's FollowerAppends class orders
         // them.

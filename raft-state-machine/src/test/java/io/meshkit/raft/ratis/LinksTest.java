@@ -13,6 +13,7 @@ import io.meshkit.raft.TestState;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.CommandOutcome;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,12 +128,31 @@ class LinksTest {
                 released.complete(true);
             }
             writes.forEach(CompletableFuture::join);
+            if (framesAccepted < Integer.MAX_VALUE) {
+                quorum.awaitLinks(0);
+            }
+            quorum.put(key);
             passWhen(() -> true);
             quorum.requireSameState();
-            assertThat(quorum.read(quorum.follower(), key)).isEqualTo(PIPELINED);
+            assertThat(quorum.read(quorum.follower(), key)).isEqualTo(PIPELINED + 1);
         }
-        // A transfer needs the leader to know that the follower has the whole log, although replies were lost.
-        quorum.handOver(quorum.follower());
+    }
+
+    @Test
+    void slowLinks_raiseTheLimitOfEntriesInFlight() throws Exception {
+        passWhen(() -> !isOnLink() || passAfter(Duration.ofMillis(50)));
+        RatisReplica leader = startLinked();
+        Await.until("entries to overlap", () -> {
+            leader.propose(TestState.set("b"), DEADLINE_MS).join();
+            return leader.entriesInFlightLimit() > 1;
+        });
+        passWhen(() -> !isOnLink());
+        Await.until("the overlap to end with the links", () -> leader.entriesInFlightLimit() == 1);
+    }
+
+    private static boolean passAfter(Duration delay) {
+        LockSupport.parkNanos(delay.toNanos());
+        return true;
     }
 
     /** Counts the appends with entries, on links and over gRPC. */
@@ -159,8 +180,9 @@ class LinksTest {
                 }));
             }
             try {
-                passWhen(() -> true);
-                quorum.awaitLinks(1);
+                AtomicInteger framesOnLinks = new AtomicInteger();
+                passWhen(() -> isOnLink() ? framesOnLinks.incrementAndGet() > 0 : passAfter(Duration.ofMillis(20)));
+                Await.until("a link that carries the writes", () -> framesOnLinks.get() > 200);
             } finally {
                 linked.set(true);
             }

@@ -13,7 +13,7 @@ public final class FakeLeader implements LeaderCalls {
     public record Forwarded(
             NodeId leader, Command command, long term, long lingerMs, CompletableFuture<CommandOutcome> answer) {}
 
-    public record Asked(NodeId leader, CompletableFuture<Long> answer) {}
+    public record Asked(NodeId leader, long term, CompletableFuture<Long> answer) {}
 
     public final List<Forwarded> forwarded = new ArrayList<>();
     public final List<Asked> asked = new ArrayList<>();
@@ -34,7 +34,7 @@ public final class FakeLeader implements LeaderCalls {
 
     @Override
     public synchronized CompletableFuture<Long> readIndex(NodeId leader, long term, long deadlineMs) {
-        Asked call = new Asked(leader, new CompletableFuture<>());
+        Asked call = new Asked(leader, term, new CompletableFuture<>());
         asked.add(call);
         notifyAll();
         return call.answer();

@@ -84,6 +84,18 @@ class ReadBarrierTest {
     }
 
     @Test
+    void confirm_onAFollower_sendsTheTermThatItHasAtEachRound() throws Exception {
+        for (int round = 0; round < 2; round++) {
+            replica.elect(Optional.of(FakeReplica.OTHER));
+            Future<ReadBarrier.Confirmed> read = read();
+            assertThat(leader.asked(round).term()).isEqualTo(replica.currentTerm());
+            leader.asked(round).answer().complete(0L);
+            get(read);
+        }
+        assertThat(leader.asked(1).term()).isGreaterThan(leader.asked(0).term());
+    }
+
+    @Test
     void confirm_leaderHangsAndAnotherIsElected_asksTheNewOne() throws Exception {
         replica.elect(Optional.of(FakeReplica.OTHER));
         Future<ReadBarrier.Confirmed> read = read();
