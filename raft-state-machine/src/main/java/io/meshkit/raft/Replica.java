@@ -109,8 +109,8 @@ public interface Replica extends AutoCloseable {
     CompletableFuture<Long> readIndex(long deadlineMs);
 
     /**
-     * Implements ReadIndex for a follower, whose request counts as a confirmation of the leader's term. The index covers
-     * every mutation that was acknowledged before the follower read its term.
+     * Implements ReadIndex for a follower, whose request counts as a confirmation of the leader's term. The index
+     * covers every mutation that was acknowledged before the follower read its term.
      */
     default CompletableFuture<Long> readIndexFor(NodeId follower, long followerTerm, long deadlineMs) {
         return readIndex(deadlineMs);

@@ -54,7 +54,7 @@ final class RatisLeadership implements Leadership.Source {
         return configuration().voters();
     }
 
-    /** Returns the voters as of the last {@link #refresh} or later. Unlike {@link #voters}, it takes no lock of Ratis. */
+    /** Returns the voters as of the last {@link #refresh} or later. Takes no lock of Ratis. */
     Set<NodeId> recentVoters() {
         return cachedConfiguration.voters().getFirst();
     }

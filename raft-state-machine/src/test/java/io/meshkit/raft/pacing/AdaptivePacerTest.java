@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs a pacer in simulated time, with a call every millisecond, a network, and a disk that syncs one batch at a time. */
+/** Simulates a call every millisecond, a network, and a disk that syncs one batch at a time. */
 class AdaptivePacerTest {
     private static final long MS = 1_000_000;
 
