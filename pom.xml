@@ -57,7 +57,7 @@
   </modules>
 
   <properties>
-    <!-- The version of everything that is built here. Change it with .ci/set-version, which also updates samples and docs. -->
+    <!-- The version of everything that is built here. Change it with .ci/release/set-version, which also updates samples and docs. -->
     <revision>0.5.0-SNAPSHOT</revision>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -832,7 +832,7 @@
         <inherited>false</inherited>
         <executions>
           <execution>
-            <!-- Only .ci/fuzz runs this. No module depends on Jazzer. -->
+            <!-- Only .ci/checks/fuzz runs this. No module depends on Jazzer. -->
             <id>jazzer</id>
             <configuration>
               <outputDirectory>${project.build.directory}/fuzz/lib</outputDirectory>

@@ -28,8 +28,8 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare-debian
-      - run: .ci/packages tools
-      - run: .ci/build-release
+      - run: .ci/checks/packages tools
+      - run: .ci/release/build
         env:
           RELEASE_HOME: ${{ github.server_url }}/${{ github.repository }}
           RELEASE_MAINTAINER: ${{ vars.RELEASE_MAINTAINER }}
@@ -56,6 +56,6 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           path: target/builds
-      - run: .ci/draft-release "$GITHUB_REF_NAME" target/builds/amd64 target/builds/arm64
+      - run: .ci/release/draft "$GITHUB_REF_NAME" target/builds/amd64 target/builds/arm64
         env:
           GH_TOKEN: ${{ github.token }}

@@ -17,7 +17,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- This module has no code. .ci/spring-cloud tests the jar in applications. -->
+    <!-- This module has no code. .ci/checks/spring-cloud tests the jar in applications. -->
     <maven.test.skip>true</maven.test.skip>
     <forbiddenapis.skip>true</forbiddenapis.skip>
   </properties>

@@ -1,4 +1,4 @@
-# Generated from chart/templates/disruption-budget.yaml by .ci/kubernetes-manifests.
+# Generated from chart/templates/disruption-budget.yaml by .ci/release/kubernetes-manifests.
 ---
 # A drain of Kubernetes nodes, or deploy/kubernetes/rollout, evicts one member at a time, and none while another is down.
 apiVersion: policy/v1

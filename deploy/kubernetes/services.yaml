@@ -1,4 +1,4 @@
-# Generated from chart/templates/services.yaml by .ci/kubernetes-manifests.
+# Generated from chart/templates/services.yaml by .ci/release/kubernetes-manifests.
 ---
 # Gives each member a DNS name, for the members and for clients with a client.yaml. A member needs its name before it is ready.
 apiVersion: v1

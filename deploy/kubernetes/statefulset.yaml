@@ -1,4 +1,4 @@
-# Generated from chart/templates/statefulset.yaml by .ci/kubernetes-manifests.
+# Generated from chart/templates/statefulset.yaml by .ci/release/kubernetes-manifests.
 ---
 # Pod N runs node-(N+1) of `omnirelay quorum init`; README.md says how to provide its files.
 apiVersion: apps/v1

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An application that takes all versions of MeshKit from the BOM of a release. .ci/maven-artifacts fills in its artifacts. -->
+<!-- An application that takes all versions of MeshKit from the BOM of a release. .ci/checks/maven-artifacts fills in its artifacts. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- A Spring Boot application that is tested as docs/guides/spring.md describes. Without a profile, it has no web server, no actuator and
-     no Spring Cloud. .ci/testkit runs it with both versions of Spring Boot. -->
+     no Spring Cloud. .ci/checks/testkit runs it with both versions of Spring Boot. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The base of the {@code *FuzzTest} classes, and the entry point that {@code .ci/fuzz} gives to Jazzer. Jazzer finds its two
+ * The base of the {@code *FuzzTest} classes, and the entry point that {@code .ci/checks/fuzz} gives to Jazzer. Jazzer finds its two
  * methods by their names, so no module depends on it. A normal build only checks the seeds.
  */
 public abstract class FuzzTargets {

@@ -133,7 +133,7 @@ class SdkGuideIT {
     }
 
     private URLClassLoader compile() throws IOException {
-        // The example of the metrics builds a second client with other libraries. .ci/testkit compiles it.
+        // The example of the metrics builds a second client with other libraries. .ci/checks/testkit compiles it.
         String examples = blocks("java").stream()
                 .filter(block -> !block.contains("MicrometerObserver"))
                 .collect(Collectors.joining());

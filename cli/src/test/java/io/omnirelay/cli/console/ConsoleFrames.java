@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records how long frames take with 10,000 peers, 1,000 services and 100,000 shards. Runs in {@code .ci/console}. */
+/** Records how long frames take with 10,000 peers, 1,000 services and 100,000 shards. Runs in {@code .ci/checks/console}. */
 @Timeout(900)
 class ConsoleFrames {
     private static final int BASE_PORT = 21_300;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of one of two real regions, through a planned and a forced failover. Runs in {@code .ci/console}. */
+/** The console of one of two real regions, through a planned and a forced failover. Runs in {@code .ci/checks/console}. */
 @Timeout(400)
 class ConsoleRegions {
     private static final int BASE_PORT = 21_400;

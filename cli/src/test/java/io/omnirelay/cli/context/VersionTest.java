@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The version is the property {@code revision} of the parent POM. {@code .ci/set-version} updates the files that repeat it. */
+/** The version is the property {@code revision} of the parent POM. {@code .ci/release/set-version} updates the files that repeat it. */
 class VersionTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern PROPERTY = Pattern.compile("<revision>(.+)</revision>");
@@ -48,7 +48,7 @@ class VersionTest {
                 .contains("samples/plain-java/pom.xml", "docs/guides/sdk.md", "deploy/chaos/compose.yaml");
         assertThat(mentions)
                 .filteredOn(mention -> !mention.version().equals(property))
-                .as("versions other than %s; run .ci/set-version %s", property, property)
+                .as("versions other than %s; run .ci/release/set-version %s", property, property)
                 .isEmpty();
     }
 

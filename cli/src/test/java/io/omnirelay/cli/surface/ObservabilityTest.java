@@ -26,7 +26,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /**
  * Alerts and dashboards ask for metrics and labels that a node has; the docs name none by its former name. {@link
- * RunningMetrics} holds the table of metrics to a running quorum, and {@code .ci/alerts} has Prometheus evaluate them.
+ * RunningMetrics} holds the table of metrics to a running quorum, and {@code .ci/checks/alerts} has Prometheus evaluate them.
  */
 class ObservabilityTest {
     private static final Path FILES = Path.of("../deploy/observability");

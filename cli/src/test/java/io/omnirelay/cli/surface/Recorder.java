@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 
-/** Writes the surfaces of the classes on the class path into files: {@code .ci/record-release} runs it on a release's. */
+/** Writes the surfaces of the classes on the class path into files: {@code .ci/release/record} runs it on a release's. */
 final class Recorder {
     private Recorder() {}
 

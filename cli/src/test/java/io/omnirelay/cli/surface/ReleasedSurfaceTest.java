@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Whatever a user's program, script, dashboard or configuration rests on since a release is still there. Additions are free.
  *
- * <p>A release is recorded by {@code .ci/record-release COMMIT}: from that commit's own classes, into
+ * <p>A release is recorded by {@code .ci/release/record COMMIT}: from that commit's own classes, into
  * {@code src/test/resources/released/COMMIT/surface}.
  */
 class ReleasedSurfaceTest {

@@ -44,7 +44,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 
-/** The watch that triggers a refresh needs a real registry, and is tested by .ci/spring-cloud. */
+/** The watch that triggers a refresh needs a real registry, and is tested by .ci/checks/spring-cloud. */
 @ResourceLock("the static state of SpringApplication")
 class ConfigRefresherTest {
     private static final String GOOD = "shop: {name: first, page-size: 20}";

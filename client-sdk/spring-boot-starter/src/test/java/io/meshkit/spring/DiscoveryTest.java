@@ -37,7 +37,7 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** Spring Cloud's interfaces in one running application. Restarts under load are tested by .ci/spring-cloud. */
+/** Spring Cloud's interfaces in one running application. Restarts under load are tested by .ci/checks/spring-cloud. */
 @ResourceLock("the static state of SpringApplication")
 class DiscoveryTest {
     private static final OldRegistry OLD = new OldRegistry();
@@ -52,7 +52,7 @@ class DiscoveryTest {
         }
     }
 
-    /** Stands for Consul or Eureka. The real ones are tested by .ci/spring-migration. */
+    /** Stands for Consul or Eureka. The real ones are tested by .ci/checks/spring-migration. */
     static final class OldRegistry implements DiscoveryClient {
         final Map<String, List<Integer>> ports = new ConcurrentHashMap<>();
         final Set<Thread> askedBy = ConcurrentHashMap.newKeySet();

@@ -17,7 +17,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The testkit's side of the override is tested by .ci/testkit. */
+/** The testkit's side of the override is tested by .ci/checks/testkit. */
 @ResourceLock("the static state of SpringApplication")
 class SwitchesTest {
     private static final String NO_WEB = "--spring.main.web-application-type=none";

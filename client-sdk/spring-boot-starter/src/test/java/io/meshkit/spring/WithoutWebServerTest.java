@@ -19,7 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Runs an application in a JVM that lacks the jars of the web server and the actuator. A filtering class loader would hide
- * them only from conditions. .ci/testkit tests further class paths.
+ * them only from conditions. .ci/checks/testkit tests further class paths.
  */
 class WithoutWebServerTest {
     private static final Pattern LEFT_OUT = Pattern.compile(

@@ -28,7 +28,7 @@ public final class Base64Defect {
 
     /**
      * Returns the version to which a JDK with the defect must be updated, or empty if it is not affected. The script
-     * .ci/build-release has the same versions.
+     * .ci/release/build has the same versions.
      */
     public static Optional<String> fixFor(Runtime.Version jdk) {
         // Java 26 was not supported any more when the defect was fixed.
