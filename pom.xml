@@ -33,6 +33,7 @@
   <modules>
     <module>api</module>
     <module>storage</module>
+    <module>raft-state-machine/domain</module>
     <module>raft-state-machine</module>
     <module>transport</module>
     <module>client-sdk</module>
@@ -233,6 +234,11 @@
       <dependency>
         <groupId>io.meshkit</groupId>
         <artifactId>meshkit-storage</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meshkit</groupId>
+        <artifactId>meshkit-domain</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

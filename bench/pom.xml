@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>
-      <artifactId>meshkit-raft-state-machine</artifactId>
+      <artifactId>meshkit-domain</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>

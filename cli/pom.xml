@@ -36,7 +36,7 @@
     <dependency>
       <!-- For the rules of the domain, which import and export share. -->
       <groupId>io.meshkit</groupId>
-      <artifactId>meshkit-raft-state-machine</artifactId>
+      <artifactId>meshkit-domain</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>

@@ -30,6 +30,10 @@
       <artifactId>meshkit-storage</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-domain</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
@@ -62,18 +66,8 @@
       <artifactId>ratis-metrics-default</artifactId>
     </dependency>
     <dependency>
-      <groupId>net.openhft</groupId>
-      <artifactId>zero-allocation-hashing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -86,33 +80,6 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-        <executions>
-          <execution>
-            <id>domain-is-pure</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>io/meshkit/domain/**/*.class</include>
-              </includes>
-              <failIfNoClasses>true</failIfNoClasses>
-              <signaturesFiles>
-                <signaturesFile>${project.basedir}/src/forbidden-apis/domain.txt</signaturesFile>
-              </signaturesFiles>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 
   <profiles>
     <!-- In a profile, so that a build without tests does not have to build this module. -->

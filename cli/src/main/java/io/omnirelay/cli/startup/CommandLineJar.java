@@ -57,7 +57,7 @@ public final class CommandLineJar {
 
     /** Matches jars that the CLI does not need. A jar missing from this list only costs some time. */
     private static final Pattern EXCLUDED_JARS = Pattern.compile(
-            "(meshkit-server|ratis|rocksdbjni|api|nimbus-jose-jwt|metrics|lit-html|codemirror|diff|js-yaml)-.*");
+            "(meshkit-server|meshkit-raft|ratis|rocksdbjni|api|nimbus-jose-jwt|metrics|lit-html|codemirror|diff|js-yaml)-.*");
 
     /**
      * Entries to omit, such as signatures, which would be invalid, and native libraries, which are unpacked separately.
@@ -66,8 +66,8 @@ public final class CommandLineJar {
             "META-INF/(MANIFEST\\.MF|[^/]+\\.(SF|RSA|DSA|EC)|native/.*|maven/.*|versions/.*)|(.*/)?module-info\\.class|.*/"
                     // Every command would otherwise load dnsjava to resolve an address.
                     + "|META-INF/services/java.net.spi.InetAddressResolverProvider"
-                    // The CLI does not use these packages, which need Ratis and RocksDB.
-                    + "|io/meshkit/(raft|storage/rocksdb)/.*");
+                    // The CLI does not use this package, which needs RocksDB.
+                    + "|io/meshkit/storage/rocksdb/.*");
 
     private CommandLineJar() {}
 

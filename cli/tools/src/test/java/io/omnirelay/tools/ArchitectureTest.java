@@ -297,7 +297,7 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Completes the list in {@code raft-state-machine/src/forbidden-apis/domain.txt}. */
+    /** Completes the list in {@code raft-state-machine/domain/src/forbidden-apis/domain.txt}. */
     @Test
     void domain_makesNoHashOrderedCollections() {
         noClasses()

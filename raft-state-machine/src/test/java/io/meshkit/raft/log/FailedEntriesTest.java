@@ -1,11 +1,15 @@
 package io.meshkit.raft.log;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.domain.LogPosition;
+import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.v1.TransactRequest;
+import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.v1.CordonPeerRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.Large;
-import io.meshkit.domain.Make;
-import io.meshkit.domain.Registry;
+
 import io.meshkit.v1.LogEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,9 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FailedEntriesTest {
     private static final LogEntry ENTRY = LogEntry.newBuilder()
-            .addCommands(Commands.wrap(Make.cordon("p"), "bob"))
-            .addCommands(Commands.wrap(Large.emptyPatches("a", 2), "team-a"))
-            .addCommands(Commands.wrap(Large.emptyPatches("a", 3), "team-a"))
+            .addCommands(Commands.wrap(CordonPeerRequest.getDefaultInstance(), "bob"))
+            .addCommands(Commands.wrap(TransactRequest.getDefaultInstance(), "team-a"))
+            .addCommands(Commands.wrap(TransactRequest.getDefaultInstance(), "team-a"))
             .build();
 
     @TempDir
@@ -64,10 +68,10 @@ class FailedEntriesTest {
         Files.createFile(directory.resolve("skip-entry-7"));
         FailedEntries entries = FailedEntries.open(directory);
 
-        try (Registry registry = new Registry()) {
-            assertThat(entries.parse(registry.store, 70, bytes())).isEqualTo(ENTRY);
-            assertThat(registry.apply(entries.parse(registry.store, 7, bytes())).outcomes())
-                    .isEmpty();
+        try (OrderedStore store = MemoryStore.create(RegistryStateMachine.TABLES)) {
+assertThat(entries.parse(store, 70, bytes())).isEqualTo(ENTRY);
+LogEntry skipped = entries.parse(store, 7, bytes());
+assertThat(new RegistryStateMachine().apply(store, skipped, new LogPosition(1, 7)).outcomes()).isEmpty();
         }
     }
 }

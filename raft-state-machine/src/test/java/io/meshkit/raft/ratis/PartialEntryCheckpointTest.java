@@ -1,11 +1,15 @@
 package io.meshkit.raft.ratis;
+import com.google.protobuf.Value;
+import com.google.protobuf.Struct;
+import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.PatchConfigRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.Large;
+
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
@@ -36,9 +40,10 @@ class PartialEntryCheckpointTest {
     @BeforeEach
     void writeTheFirstPartOfAnEntry() {
         add(RaiseFeatureLevelRequest.newBuilder().setLevel(3).build());
-        add(Large.text("a", 500_000, 'x'));
+        Value text = Value.newBuilder().setStringValue("x".repeat(500_000)).build();
+add(PutConfigRequest.newBuilder().setName("a").setDocument(Struct.newBuilder().putFields("v", text)).build());
         for (int i = 0; i < 30; i++) {
-            add(Large.label("a", i));
+            add(PatchConfigRequest.newBuilder().setName("a").putSetLabels("n", "v" + i).build());
         }
         store.write(machine.apply(store, entry.build(), POSITION).batch());
     }
