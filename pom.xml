@@ -48,6 +48,8 @@
     <module>server/dns</module>
     <module>server</module>
     <module>client-sdk/testkit</module>
+    <module>cli/io</module>
+    <module>cli/agent</module>
     <module>cli/report</module>
     <module>jepsen</module>
     <module>bench</module>
@@ -216,6 +218,16 @@
   <dependencyManagement>
     <dependencies>
       <!-- Ours -->
+      <dependency>
+        <groupId>io.meshkit</groupId>
+        <artifactId>omnirelay-io</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meshkit</groupId>
+        <artifactId>omnirelay-agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.meshkit</groupId>
         <artifactId>meshkit-probes</artifactId>

@@ -44,7 +44,11 @@
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>
-      <artifactId>meshkit-dns</artifactId>
+      <artifactId>omnirelay-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meshkit</groupId>
+      <artifactId>omnirelay-agent</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>
@@ -96,14 +100,6 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.github.java-diff-utils</groupId>
-      <artifactId>java-diff-utils</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.jayway.jsonpath</groupId>
-      <artifactId>json-path</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.eclipse.angus</groupId>
       <artifactId>angus-mail</artifactId>
     </dependency>
@@ -127,11 +123,6 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.google.jimfs</groupId>
-      <artifactId>jimfs</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -246,48 +237,6 @@
   </build>
 
   <profiles>
-    <!-- Only sun.misc.Signal can handle signals, and javac warns about every use of it. That can be turned off only for a
-         javac in its own process, and only if no release is set. The launcher's builds do not show their log. -->
-    <profile>
-      <id>no-signal-warnings</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.compiler.release/>
-        <maven.compiler.source>25</maven.compiler.source>
-        <maven.compiler.target>25</maven.compiler.target>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <fork>true</fork>
-                  <compilerArgs combine.children="append">
-                    <arg>-XDignore.symbol.file</arg>
-                    <arg>-Xlint:-options</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>de.thetaphi</groupId>
-            <artifactId>forbiddenapis</artifactId>
-            <configuration>
-              <releaseVersion>${maven.compiler.target}</releaseVersion>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- In a profile, so that a build without tests does not have to build these modules. -->
     <profile>
       <id>tests</id>

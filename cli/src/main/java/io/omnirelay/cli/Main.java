@@ -1,9 +1,11 @@
 package io.omnirelay.cli;
+import io.omnirelay.cli.startup.HelpPageWriter;
+import java.nio.file.Path;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
-import io.omnirelay.cli.common.Platform;
+import io.omnirelay.cli.platform.Platform;
 import io.omnirelay.cli.console.ConsoleCommand;
 import io.omnirelay.cli.context.BuildVersion;
 import io.omnirelay.cli.context.ContextCommand;
@@ -70,7 +72,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "9:No leader or no quorum; nothing was changed.",
             "10:The change may have been applied; retry with the same --request-id."
         })
-public final class Main {
+public final class Main implements HelpPageWriter {
     private static final int USAGE_WIDTH = 100;
 
     private static final Map<Class<?>, List<Class<?>>> CHILDREN = children();
@@ -102,6 +104,8 @@ public final class Main {
     }
 
     private Main() {}
+
+@Override public void writeHelpPages(Path directory) throws IOException { HelpPages.write(directory); }
 
     /** Runs the command line and exits with its code. */
     public static void main(String[] args) {

@@ -1,4 +1,5 @@
 package io.omnirelay.cli;
+import io.omnirelay.cli.installation.Installation;
 
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;

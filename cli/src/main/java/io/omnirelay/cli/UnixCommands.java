@@ -1,7 +1,7 @@
 package io.omnirelay.cli;
 
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.common.Platform;
+import io.omnirelay.cli.platform.Platform;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

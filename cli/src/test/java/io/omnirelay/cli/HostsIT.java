@@ -1,4 +1,5 @@
 package io.omnirelay.cli;
+import io.omnirelay.cli.installation.Installation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -1,11 +1,12 @@
 package io.omnirelay.cli;
+import io.omnirelay.cli.installation.Installation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.jepsen.cluster.Distribution;
-import io.omnirelay.cli.startup.AotCache;
+import io.omnirelay.cli.installation.AotCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.common;
+import io.omnirelay.cli.input.OptionValues;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.common;
+import io.omnirelay.cli.input.OptionValues;
 
 import io.meshkit.client.Endpoint;
 import java.util.ArrayList;

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.common;
+import io.omnirelay.cli.platform.Platform;
 
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;

@@ -7,7 +7,7 @@ import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.common.Platform;
+import io.omnirelay.cli.platform.Platform;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Streams;

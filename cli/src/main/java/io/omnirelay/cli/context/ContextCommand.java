@@ -8,7 +8,7 @@ import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.NamedContexts;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.ServerOption;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.StateDirectory;

@@ -1,4 +1,6 @@
 package io.omnirelay.cli.file;
+import io.omnirelay.cli.input.Encodings;
+import io.omnirelay.cli.input.StructReader;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;

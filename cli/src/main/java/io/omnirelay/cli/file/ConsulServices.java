@@ -1,4 +1,5 @@
 package io.omnirelay.cli.file;
+import io.omnirelay.cli.input.TextFile;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;

@@ -1,4 +1,6 @@
 package io.omnirelay.cli.file;
+import io.omnirelay.cli.input.SyntaxErrors;
+import io.omnirelay.cli.input.YamlText;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;

@@ -1,4 +1,8 @@
 package io.omnirelay.cli.file;
+import io.omnirelay.cli.input.Faults;
+import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.TextFile;
+import io.omnirelay.cli.input.YamlText;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;

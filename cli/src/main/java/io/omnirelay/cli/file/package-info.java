@@ -1,7 +1,4 @@
-/**
- * Strict readers for the YAML and JSON files of import, export and other commands that take a file. Errors are reported
- * with their line and column.
- */
+/** The file formats of import and export, and of config documents. */
 @NullMarked
 package io.omnirelay.cli.file;
 

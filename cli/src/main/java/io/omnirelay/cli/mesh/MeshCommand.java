@@ -8,7 +8,7 @@ import io.meshkit.domain.RecordKinds;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.RecordMeta;
 import io.omnirelay.cli.common.GlobalOptions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.mesh.tables.BootstrapTexts;

@@ -7,7 +7,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.MutationResult;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
 import java.util.function.BiConsumer;

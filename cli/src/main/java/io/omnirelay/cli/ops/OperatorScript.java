@@ -1,7 +1,7 @@
 package io.omnirelay.cli.ops;
 
-import io.omnirelay.cli.ops.process.Launch;
-import io.omnirelay.cli.ops.process.ProcessTree;
+import io.omnirelay.agent.process.Launch;
+import io.omnirelay.agent.process.ProcessTree;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import java.io.ByteArrayOutputStream;

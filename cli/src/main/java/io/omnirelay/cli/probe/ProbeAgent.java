@@ -9,7 +9,7 @@ import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeFile;
 import io.meshkit.v1.ProbeResult;
 import io.meshkit.v1.ProbeSpec;
-import io.omnirelay.cli.file.MessageReader;
+import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;

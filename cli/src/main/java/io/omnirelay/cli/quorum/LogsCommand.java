@@ -6,7 +6,7 @@ import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.LocalRegions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.Layout;

@@ -9,7 +9,7 @@ import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
 import io.meshkit.v1.RenewalCheck;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;

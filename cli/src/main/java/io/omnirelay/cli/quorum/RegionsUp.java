@@ -9,7 +9,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.ReplicationScope;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.LocalRegions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.members.MemberPoll;

@@ -4,7 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.output.Screen;

@@ -1,18 +1,21 @@
 package io.omnirelay.cli.quorum;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Model.CommandSpec;
+import io.omnirelay.cli.startup.HelpPageWriter;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
-import io.omnirelay.cli.startup.AotCache;
+import io.omnirelay.cli.installation.AotCache;
 import io.omnirelay.cli.startup.CommandLineJar;
-import io.omnirelay.cli.startup.HelpPages;
+
 import io.omnirelay.cli.startup.NativeLibraries;
 import io.omnirelay.cli.startup.Training;
 import java.io.IOException;
@@ -47,10 +50,12 @@ import picocli.CommandLine.ParentCommand;
     "--output",
     "--data"
 })
-@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+@SuppressWarnings("NullAway.Init") // The fields are set by picocli.
 final class TrainCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;
+
+@Spec CommandSpec spec;
 
     @Option(names = "--if-stale", description = "Do nothing if the caches match the jars and the JDK.")
     boolean ifStale;
@@ -94,7 +99,7 @@ final class TrainCommand implements Callable<Integer> {
         serverCache.remove();
         cliCache.remove();
         // Generate the help pages, the CLI's jar and the unpacked native libraries from the current jars.
-        HelpPages.write(cacheDirectory.resolve("help"));
+        ((HelpPageWriter) spec.root().userObject()).writeHelpPages(cacheDirectory.resolve("help"));
         CommandLineJar.build(cliCache.sources().library(), Installation.commandLineJar(cliCache));
         NativeLibraries.unpack(serverCache.sources().library(), cliCache.nativeLibraries());
         Path workDirectory = Files.createTempDirectory("omnirelay-train");

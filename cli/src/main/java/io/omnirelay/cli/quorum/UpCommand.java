@@ -4,7 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.ContextResolver.Source;
 import io.omnirelay.cli.common.IgnoredOptions;

@@ -1,10 +1,12 @@
 package io.omnirelay.cli.startup;
+import io.omnirelay.cli.installation.AotCache;
+
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeSpec;
@@ -151,7 +153,7 @@ public record Training(Installation installation, Layout layout, Map<String, Str
                 List.of("--context", layout.clientYaml().toString(), "--timeout", TIMEOUT.toMinutes() + "m");
         return installation
                 .withClassPath(Installation.commandLineJar(cache))
-                .command(Rehearsal.class.getName(), options, flags, "", environment);
+                .command(Installation.REHEARSAL, options, flags, "", environment);
     }
 
     private void runToCompletion(List<String> command, String description) throws IOException {

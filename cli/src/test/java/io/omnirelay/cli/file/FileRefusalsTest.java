@@ -1,4 +1,6 @@
 package io.omnirelay.cli.file;
+import io.omnirelay.cli.input.StructReader;
+import io.omnirelay.cli.input.YamlText;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

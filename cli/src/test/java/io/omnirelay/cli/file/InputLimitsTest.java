@@ -1,4 +1,5 @@
 package io.omnirelay.cli.file;
+import io.omnirelay.cli.input.StructReader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

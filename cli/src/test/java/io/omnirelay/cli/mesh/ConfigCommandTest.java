@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import io.meshkit.v1.PatchConfigRequest;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.CommandFixture;
-import io.omnirelay.cli.file.StructReader;
+import io.omnirelay.cli.input.StructReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.v1.NotifyTargets;
 import io.meshkit.v1.SuiteRun;
-import io.omnirelay.cli.file.MessageReader;
+import io.omnirelay.cli.input.MessageReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.omnirelay.cli.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnirelay.cli.Cli;
-import io.omnirelay.cli.Installation;
-import io.omnirelay.cli.common.Platform;
+import io.omnirelay.cli.installation.Installation;
+import io.omnirelay.cli.platform.Platform;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

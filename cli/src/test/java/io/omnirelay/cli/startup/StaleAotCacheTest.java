@@ -1,8 +1,9 @@
 package io.omnirelay.cli.startup;
+import io.omnirelay.cli.installation.AotCache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

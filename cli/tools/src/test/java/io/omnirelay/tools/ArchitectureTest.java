@@ -118,10 +118,11 @@ class ArchitectureTest {
             new Layer("io.meshkit.report"),
             new Layer("io.meshkit.probes", contract()),
             new Layer("io.meshkit.dns", resideInAPackage("io.omnirelay.transport..")),
-            new Layer(
+            new Layer("io.omnirelay.agent", contract().or(resideInAnyPackage("io.meshkit.client", "io.meshkit.domain..", "io.meshkit.probes", "io.meshkit.dns", "io.omnirelay.cli.input", "io.omnirelay.cli.output", "io.omnirelay.cli.platform", "io.omnirelay.transport..", "io.omnirelay.pki"))),
+new Layer(
                     "io.omnirelay.cli",
                     contract()
-                            .or(resideInAnyPackage(
+                            .or(resideInAnyPackage( "io.omnirelay.agent..",
                                     "io.meshkit.client..",
                                     // Import and export share the kinds of records with the registry.
                                     "io.meshkit.domain..",

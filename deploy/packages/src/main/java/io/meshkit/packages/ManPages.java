@@ -1,6 +1,6 @@
 package io.meshkit.packages;
 
-import io.omnirelay.cli.startup.HelpPages;
+import io.omnirelay.cli.HelpPages;
 import java.io.File;
 import java.io.IOException;
 import java.util.Set;

@@ -7,7 +7,7 @@ import io.meshkit.v1.CanIResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.MeshCommand;

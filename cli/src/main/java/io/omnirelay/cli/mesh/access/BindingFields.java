@@ -1,7 +1,7 @@
 package io.omnirelay.cli.mesh.access;
 
 import io.meshkit.v1.Binding;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.RegistryClock;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Streams;

@@ -2,7 +2,7 @@ package io.omnirelay.cli.mesh.access;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.internal.secrets.Sha256;
 import io.omnirelay.internal.secrets.Tokens;
 import io.omnirelay.pki.SecretFiles;

@@ -17,7 +17,7 @@ import io.meshkit.v1.PutRoleRequest;
 import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.Role;
 import io.omnirelay.cli.common.ContextResolver;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;

@@ -12,7 +12,7 @@ import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.RenewTokenRequest;
 import io.meshkit.v1.RevokeTokenBatchRequest;
 import io.meshkit.v1.RevokeTokenRequest;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;

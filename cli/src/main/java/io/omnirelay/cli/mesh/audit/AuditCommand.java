@@ -10,7 +10,7 @@ import io.meshkit.v1.GetAuditEntryResponse;
 import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.PageRequest;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;

@@ -12,7 +12,7 @@ import io.meshkit.v1.RestoreBegin;
 import io.meshkit.v1.RestoreResponse;
 import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.MeshCommand;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.mesh.bulk;
 
 import io.omnirelay.cli.adapters.RecordAdapters;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.file.KeyValueExport;
 import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.mesh.config.ConfigCommand;

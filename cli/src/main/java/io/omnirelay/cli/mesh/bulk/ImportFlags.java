@@ -3,7 +3,7 @@ package io.omnirelay.cli.mesh.bulk;
 import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.doctor.FailoverChecks;

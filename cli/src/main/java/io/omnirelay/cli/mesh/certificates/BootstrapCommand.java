@@ -17,7 +17,7 @@ import io.meshkit.v1.RevokeJoinTokenBatchRequest;
 import io.meshkit.v1.RevokeJoinTokenRequest;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.cli.common.Hosts;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;

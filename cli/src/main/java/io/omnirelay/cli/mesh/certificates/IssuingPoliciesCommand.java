@@ -8,7 +8,7 @@ import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.ListIssuingPoliciesRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutIssuingPolicyRequest;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;

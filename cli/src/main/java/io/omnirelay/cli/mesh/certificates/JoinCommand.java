@@ -8,7 +8,7 @@ import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;
 import io.meshkit.client.Joiner;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;

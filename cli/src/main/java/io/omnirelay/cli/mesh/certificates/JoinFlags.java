@@ -4,7 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.JoinTicket;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.ServerOption;
 import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Streams;

@@ -4,7 +4,7 @@ import com.google.protobuf.util.Timestamps;
 import io.meshkit.client.JoinedIdentity;
 import io.meshkit.client.Renewer;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;

@@ -14,7 +14,7 @@ import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.TransactResponse;
 import io.meshkit.v1.TransactionServiceGrpc;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;

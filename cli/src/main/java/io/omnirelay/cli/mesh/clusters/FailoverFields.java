@@ -3,7 +3,7 @@ package io.omnirelay.cli.mesh.clusters;
 import com.google.protobuf.util.Durations;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.FailoverMode;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ListConfigHistoryRequest;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.output.Format;

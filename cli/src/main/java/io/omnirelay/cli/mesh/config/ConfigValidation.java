@@ -1,6 +1,6 @@
 package io.omnirelay.cli.mesh.config;
 
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.omnirelay.cli.adapters.ConfigAdapter;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.mesh.MutationFlags;

@@ -1,11 +1,12 @@
 package io.omnirelay.cli.mesh.leases;
+import io.omnirelay.cli.common.Session;
 
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
-import io.omnirelay.cli.ops.supervise.EventLog;
-import io.omnirelay.cli.ops.supervise.LockRun;
-import io.omnirelay.cli.ops.supervise.WrappedRun;
+import io.omnirelay.agent.supervise.EventLog;
+import io.omnirelay.agent.supervise.LockRun;
+import io.omnirelay.agent.supervise.WrappedRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -71,6 +72,7 @@ public final class LockCommand implements Callable<Integer> {
         Duration waitMax = wait == null ? null : OptionValues.durationOrZero("--wait", wait);
         EventLog log = new EventLog(mesh.streams());
         // Acquires the lock, runs the child process, and returns its exit code.
-        return WrappedRun.execute(mesh.session(), command, client -> new LockRun(client, name, leaseTtl, waitMax, log));
+        Session session = mesh.session();
+return WrappedRun.execute(() -> new LockRun(session.client(), name, leaseTtl, waitMax, log), command, session::close);
     }
 }

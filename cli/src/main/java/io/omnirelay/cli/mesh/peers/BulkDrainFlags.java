@@ -1,6 +1,6 @@
 package io.omnirelay.cli.mesh.peers;
 
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.ops.drain.FleetDrain;
 import io.omnirelay.cli.output.Streams;

@@ -2,7 +2,7 @@ package io.omnirelay.cli.mesh.peers;
 
 import io.meshkit.v1.ProbeSpec;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.ops.supervise.HealthChecks;
+import io.omnirelay.agent.supervise.HealthChecks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

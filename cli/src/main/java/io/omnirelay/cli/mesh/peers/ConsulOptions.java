@@ -3,7 +3,7 @@ package io.omnirelay.cli.mesh.peers;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.StateDirectory;
-import io.omnirelay.cli.ops.consul.ConsulSettings;
+import io.omnirelay.agent.consul.ConsulSettings;
 import io.omnirelay.cli.output.FileErrors;
 import java.io.IOException;
 import java.net.Inet4Address;

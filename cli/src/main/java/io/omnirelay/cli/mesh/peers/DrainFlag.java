@@ -1,6 +1,6 @@
 package io.omnirelay.cli.mesh.peers;
 
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 

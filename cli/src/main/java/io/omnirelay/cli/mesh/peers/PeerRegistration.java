@@ -9,7 +9,7 @@ import io.meshkit.v1.PeerLease;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;

@@ -23,7 +23,7 @@ import io.meshkit.v1.UncordonPeerRequest;
 import io.meshkit.v1.UnquarantinePeerRequest;
 import io.meshkit.v1.UpdatePeerRequest;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Poller;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;

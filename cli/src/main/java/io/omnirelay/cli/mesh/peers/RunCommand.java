@@ -1,14 +1,15 @@
 package io.omnirelay.cli.mesh.peers;
+import io.omnirelay.cli.common.Session;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
-import io.omnirelay.cli.ops.supervise.EventLog;
-import io.omnirelay.cli.ops.supervise.LocalService;
-import io.omnirelay.cli.ops.supervise.ServiceRun;
-import io.omnirelay.cli.ops.supervise.WrappedRun;
+import io.omnirelay.agent.supervise.EventLog;
+import io.omnirelay.agent.supervise.LocalService;
+import io.omnirelay.agent.supervise.ServiceRun;
+import io.omnirelay.agent.supervise.WrappedRun;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -82,8 +83,8 @@ public final class RunCommand implements Callable<Integer> {
         ServiceRun.StopPolicy stopSettings = new ServiceRun.StopPolicy(
                 drain.time(), parseStopSignal(), OptionValues.duration("--stop-timeout", stopTimeout));
         EventLog log = new EventLog(mesh.streams());
-        return WrappedRun.execute(
-                mesh.session(), command, client -> new ServiceRun(client, service, stopSettings, log));
+        Session session = mesh.session();
+return WrappedRun.execute(() -> new ServiceRun(session.client(), service, stopSettings, log), command, session::close);
     }
 
     private LocalService buildService() {

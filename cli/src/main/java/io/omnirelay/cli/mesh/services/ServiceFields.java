@@ -3,7 +3,7 @@ package io.omnirelay.cli.mesh.services;
 import com.google.protobuf.util.Durations;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceLocality;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;

@@ -5,7 +5,7 @@ import io.meshkit.v1.MaintenanceWindow;
 import io.meshkit.v1.OwnerSource;
 import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;

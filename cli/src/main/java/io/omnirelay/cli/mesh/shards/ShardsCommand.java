@@ -19,7 +19,7 @@ import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.SimulateShardsRequest;
 import io.meshkit.v1.UpsertShardRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;

@@ -7,7 +7,7 @@ import io.meshkit.v1.HeldRight;
 import io.meshkit.v1.Permission;
 import io.meshkit.v1.Role;
 import io.meshkit.v1.WhoAmIResponse;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Details;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;

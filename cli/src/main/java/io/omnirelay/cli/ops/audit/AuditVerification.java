@@ -10,7 +10,7 @@ import io.meshkit.v1.CountAuditResponse;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
-import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.quorum.process;
 
 import io.meshkit.client.Endpoint;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.DiskProbe;

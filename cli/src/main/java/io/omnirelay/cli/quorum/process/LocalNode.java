@@ -3,7 +3,7 @@ package io.omnirelay.cli.quorum.process;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
 import io.omnirelay.cli.output.FileErrors;

@@ -1,6 +1,6 @@
 package io.omnirelay.cli.quorum.process;
 
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;

@@ -4,7 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

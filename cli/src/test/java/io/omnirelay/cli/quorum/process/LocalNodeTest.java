@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
-import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
 import io.omnirelay.cli.quorum.LockHolder;

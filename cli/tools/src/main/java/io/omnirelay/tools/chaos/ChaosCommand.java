@@ -10,7 +10,7 @@ import io.meshkit.v1.ScenarioFile;
 import io.meshkit.v1.SuiteResult;
 import io.meshkit.v1.SuiteRun;
 import io.omnirelay.cli.Main;
-import io.omnirelay.cli.file.MessageReader;
+import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;

@@ -1,0 +1,237 @@
+package io.omnirelay.agent.consul;
+
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import io.omnirelay.agent.consul.Instance.Check;
+import io.omnirelay.agent.consul.Instance.Node;
+import io.omnirelay.agent.consul.http.ApiException;
+import io.omnirelay.agent.consul.http.Reply;
+import io.omnirelay.agent.consul.http.Request;
+import io.omnirelay.agent.consul.http.Route;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The endpoints under {@code /v1/catalog}, {@code /v1/health} and {@code /v1/status}, with which clients discover. */
+final class CatalogRoutes {
+    /** The instances of one service. Its blocking queries are not woken by the changes of other services. */
+    private record OneService(Catalog catalog, String service) implements BlockingQueries.Source<List<Instance>> {
+        @Override
+        public Indexed<List<Instance>> read() throws InterruptedException {
+            return catalog.instances(service);
+        }
+    }
+
+    private final Catalog catalog;
+    private final Hosts hosts;
+    private final BlockingQueries queries;
+    private final ConsulSettings settings;
+    private final String datacenter;
+
+    CatalogRoutes(Catalog catalog, Hosts hosts, BlockingQueries queries, ConsulSettings settings) {
+        this.hosts = hosts;
+        this.catalog = catalog;
+        this.queries = queries;
+        this.settings = settings;
+        this.datacenter = settings.datacenter();
+    }
+
+    List<Route> routes() {
+        return List.of(
+                read("/v1/catalog/services", this::services),
+                read("/v1/catalog/service/", this::catalogService),
+                read("/v1/catalog/nodes", this::nodes),
+                read("/v1/catalog/node/", this::node),
+                read("/v1/catalog/node-services/", this::node),
+                read("/v1/health/node/", this::nodeChecks),
+                read("/v1/catalog/datacenters", (request, _) -> json(request, List.of(datacenter))),
+                read("/v1/health/service/", this::healthService),
+                read("/v1/health/checks/", this::serviceChecks),
+                read("/v1/health/state/", this::checksInState),
+                read("/v1/status/leader", (request, _) -> json(request, leader())),
+                read("/v1/status/peers", (request, _) -> json(request, List.of(self()))));
+    }
+
+    private static Route read(String path, Route.Handler handler) {
+        return new Route("GET", path, List.of(), handler);
+    }
+
+    private static Reply json(Request request, Object value) {
+        return Reply.json(request, ConsulJson.tree(value));
+    }
+
+    /** Clients only look whether there is a leader, and cannot use the registry's nodes, so the agent names itself. */
+    private String leader() throws InterruptedException {
+        return catalog.isConnected() ? self() : "";
+    }
+
+    private String self() {
+        String host = settings.node().address();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + settings.listen().getPort();
+    }
+
+    private Reply services(Request request, String unusedName) throws InterruptedException {
+        Predicate<JsonObject> filter = FilterSchema.CATALOG_ENTRY.filter(request);
+        if (!request.has("node-meta") && request.value("filter").isEmpty()) {
+            return queries.answer(request, catalog::services, answer -> json(request, answer.value()));
+        }
+        return queries.answer(request, catalog::instances, answer -> {
+            Map<String, Set<String>> tags = new TreeMap<>();
+            select(request, answer)
+                    .filter(instance -> filter.test(ConsulJson.catalogEntry(instance, datacenter, answer.index())))
+                    .map(Instance::service)
+                    .forEach(service -> tags.computeIfAbsent(service.name(), _ -> new TreeSet<>())
+                            .addAll(service.tags()));
+            return json(request, tags);
+        });
+    }
+
+    private Reply nodes(Request request, String unusedName) throws InterruptedException {
+        Predicate<JsonObject> filter = FilterSchema.NODE.filter(request);
+        return queries.answer(
+                request,
+                hosts::all,
+                answer -> Reply.array(
+                        request,
+                        answer.value().stream()
+                                .filter(node -> hasMeta(request, node))
+                                .sorted(order(request))
+                                .map(node -> ConsulJson.indexed(ConsulJson.node(node, datacenter), answer.index()))
+                                .filter(filter)));
+    }
+
+    /** Answers {@code catalog/node}, which has the services by id, and {@code node-services}, which has a list. */
+    private Reply node(Request request, String name) throws InterruptedException {
+        Predicate<JsonObject> filter = FilterSchema.SERVICE.filter(request);
+        boolean isList = request.path().startsWith("/v1/catalog/node-services/");
+        Optional<Node> known = hosts.find(name);
+        return queries.answer(request, () -> instancesOn(name), answer -> {
+            Optional<Node> node =
+                    known.or(() -> answer.value().stream().map(Instance::node).findFirst());
+            if (node.isEmpty()) {
+                return Reply.json(
+                        request,
+                        isList
+                                ? ConsulJson.object("Node", JsonNull.INSTANCE, "Services", JsonNull.INSTANCE)
+                                : JsonNull.INSTANCE);
+            }
+            JsonObject byId = new JsonObject();
+            answer.value().stream()
+                    .map(instance -> ConsulJson.indexed(ConsulJson.service(instance.service()), answer.index()))
+                    .filter(filter)
+                    .forEach(service -> byId.add(service.get("ID").getAsString(), service));
+            return Reply.json(
+                    request,
+                    ConsulJson.object(
+                            "Node",
+                            ConsulJson.indexed(ConsulJson.node(node.get(), datacenter), answer.index()),
+                            "Services",
+                            isList ? ConsulJson.array(byId.asMap().values().stream()) : byId));
+        });
+    }
+
+    private Reply nodeChecks(Request request, String name) throws InterruptedException {
+        if (settings.oldConsul() != null && instancesOn(name).value().isEmpty()) {
+            throw ApiException.unsupported("The checks of a host without instances are not listed.");
+        }
+        return checks(request, () -> instancesOn(name), _ -> true);
+    }
+
+    private Indexed<List<Instance>> instancesOn(String node) throws InterruptedException {
+        Indexed<List<Instance>> all = catalog.instances();
+        return new Indexed<>(
+                all.value().stream()
+                        .filter(each -> each.node().name().equalsIgnoreCase(node))
+                        .toList(),
+                all.index());
+    }
+
+    private Reply catalogService(Request request, String name) throws InterruptedException {
+        return list(
+                request,
+                FilterSchema.CATALOG_ENTRY,
+                new OneService(catalog, name),
+                (instances, index) -> withTags(request, instances)
+                        .map(instance -> ConsulJson.catalogEntry(instance, datacenter, index)));
+    }
+
+    private Reply healthService(Request request, String name) throws InterruptedException {
+        boolean onlyPassing = request.flag("passing");
+        return list(
+                request,
+                FilterSchema.HEALTH_ENTRY,
+                new OneService(catalog, name),
+                (instances, index) -> withTags(request, instances)
+                        .filter(instance -> !onlyPassing || instance.isPassing())
+                        .map(instance -> ConsulJson.healthEntry(instance, datacenter, index)));
+    }
+
+    private Reply serviceChecks(Request request, String name) throws InterruptedException {
+        return checks(request, new OneService(catalog, name), check -> !check.ofNode());
+    }
+
+    private Reply checksInState(Request request, String state) throws InterruptedException {
+        return checks(request, catalog::instances, check -> state.equals("any") || state.equals(check.status()));
+    }
+
+    private Reply checks(Request request, BlockingQueries.Source<List<Instance>> source, Predicate<Check> filter)
+            throws InterruptedException {
+        return list(request, FilterSchema.CHECK, source, (instances, index) -> {
+            // The instances of a node share its checks, which are listed once.
+            Set<List<String>> nodeChecks = new HashSet<>();
+            return instances.flatMap(instance -> instance.checks().stream()
+                    .filter(filter)
+                    .filter(check -> !check.ofNode()
+                            || nodeChecks.add(List.of(instance.node().name(), check.id())))
+                    .map(check -> ConsulJson.indexed(ConsulJson.check(instance, check), index)));
+        });
+    }
+
+    /** Answers with an array that is made from the instances that the request selects, and from their index. */
+    private Reply list(
+            Request request,
+            FilterSchema schema,
+            BlockingQueries.Source<List<Instance>> source,
+            BiFunction<Stream<Instance>, Long, Stream<JsonObject>> render)
+            throws InterruptedException {
+        Comparator<Instance> order = Comparator.comparing(Instance::node, order(request));
+        Predicate<JsonObject> filter = schema.filter(request);
+        return queries.answer(
+                request,
+                source,
+                answer -> Reply.array(
+                        request,
+                        render.apply(select(request, answer).sorted(order), answer.index())
+                                .filter(filter)));
+    }
+
+    /** The agent measures no round-trip times, and knows only that a host is the nearest to itself. */
+    private Comparator<Node> order(Request request) {
+        String near = request.value("near").equals("_agent") ? settings.nodeName() : request.value("near");
+        return Comparator.comparing(node -> !node.name().equals(near));
+    }
+
+    private static Stream<Instance> select(Request request, Indexed<List<Instance>> answer) {
+        return answer.value().stream().filter(instance -> hasMeta(request, instance.node()));
+    }
+
+    private static Stream<Instance> withTags(Request request, Stream<Instance> instances) {
+        return instances.filter(instance -> request.values("tag").stream().allMatch(instance::hasTag));
+    }
+
+    private static boolean hasMeta(Request request, Node node) {
+        return request.values("node-meta").stream()
+                .map(pair -> pair.split(":", 2))
+                .allMatch(parts ->
+                        (parts.length == 2 ? parts[1] : "").equals(node.meta().get(parts[0])));
+    }
+}

@@ -1,0 +1,169 @@
+package io.omnirelay.cli.input;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ConfigFormat;
+import io.omnirelay.transport.internal.formats.JsonNodeParser;
+import io.omnirelay.transport.internal.formats.LineLimitingReader;
+import io.omnirelay.transport.internal.formats.TextLimits;
+import io.omnirelay.transport.internal.formats.YamlReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.io.StringReader;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.Node;
+
+/**
+ * Parses the CLI's YAML or JSON input into a SnakeYAML node tree, which retains line and column numbers for error
+ * messages. It is safe for untrusted input: tags create no objects, and alias expansion and depth are limited.
+ */
+public final class YamlText {
+    private static final int BYTES_MAX = 256 << 20;
+
+    static final int DEPTH_MAX = TextLimits.YAML_DEPTH_MAX;
+
+    /** The number of leading characters searched for the bracket that starts a JSON text. */
+    private static final int LOOKAHEAD_CHARS_MAX = 4096;
+
+    private YamlText() {}
+
+    /**
+     * Reads a whole file, or standard input for "-".
+     *
+     * @throws RegistryException INVALID_REQUEST if it is unreadable, too large or wrongly encoded
+     */
+    public static String read(String file, InputStream standardInput) {
+        TextFile text = TextFile.open(file, standardInput);
+        try (Reader reader = text.reader()) {
+            StringBuilder content = new StringBuilder();
+            char[] buffer = new char[1 << 16];
+            for (int count = reader.read(buffer); count >= 0; count = reader.read(buffer)) {
+                content.append(buffer, 0, count);
+                if (content.length() > BYTES_MAX) {
+                    throw RegistryException.of(
+                            ErrorCode.INVALID_REQUEST,
+                            file + " is larger than " + (BYTES_MAX >> 20) + " MiB",
+                            "For a file of records, use omnirelay mesh import, which has no size limit.");
+                }
+            }
+            return content.toString();
+        } catch (IOException e) {
+            throw text.readError(e);
+        } finally {
+            text.close();
+        }
+    }
+
+    /**
+     * Parses a text that is already in memory.
+     *
+     * @param file the file name for error messages
+     * @throws RegistryException INVALID_REQUEST with line and column if the text is malformed or empty
+     */
+    public static Node parse(String file, String text) {
+        Optional<Node> json =
+                startsLikeJson(new StringReader(text)) ? JsonNodeParser.parse(text, DEPTH_MAX) : Optional.empty();
+        if (json.isPresent()) {
+            return json.get();
+        }
+        SyntaxErrors.rejectJsonComments(file, text);
+        LineLimitingReader input = new LineLimitingReader(new StringReader(text));
+        try {
+            // No lists are streamed here, so the whole document ends up in the tree.
+            Node tree = requireNonEmpty(file, YamlReader.stream(input, Set.of(), (list, item) -> {}));
+            // Resolve the YAML aliases, within the limit on their expansion.
+            new Anchors(file, input).resolve(tree);
+            return tree;
+        } catch (YAMLException e) {
+            throw malformed(file, text, e);
+        }
+    }
+
+    /**
+     * Parses a file of any size. The items of the named lists are streamed to the sink, and left out of the tree.
+     *
+     * @param lists the top-level keys whose lists are streamed
+     * @param sink receives the list's key and one item
+     */
+    public static Node parse(TextFile file, Set<String> lists, BiConsumer<String, Node> sink) {
+        try {
+            if (isJson(file)) {
+                try (Reader text = file.reader()) {
+                    return JsonNodeParser.parse(text, DEPTH_MAX, lists, sink);
+                }
+            }
+            String smallFileText = file.textIfSmall();
+            SyntaxErrors.rejectJsonComments(file.name(), smallFileText);
+            try (LineLimitingReader text = new LineLimitingReader(file.reader())) {
+                Anchors anchors = new Anchors(file.name(), text);
+                Node tree = requireNonEmpty(file.name(), YamlReader.stream(text, lists, (list, item) -> {
+                    anchors.resolve(item);
+                    sink.accept(list, item);
+                }));
+                anchors.resolve(tree);
+                return tree;
+            } catch (YAMLException e) {
+                throw e.getCause() instanceof IOException ioError
+                        ? file.readError(ioError)
+                        : malformed(file.name(), smallFileText, e);
+            }
+        } catch (IOException e) {
+            throw file.readError(e);
+        }
+    }
+
+    private static boolean isJson(TextFile file) throws IOException {
+        try (Reader headReader = file.reader();
+                Reader fullReader = file.reader()) {
+            return startsLikeJson(headReader) && JsonNodeParser.isJson(fullReader, DEPTH_MAX);
+        }
+    }
+
+    private static boolean startsLikeJson(Reader text) {
+        try {
+            for (int i = 0; i < LOOKAHEAD_CHARS_MAX; i++) {
+                int c = text.read();
+                if (!Character.isWhitespace(c)) {
+                    return c == '{' || c == '[';
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            // The read error is reported later, when the whole text is read.
+            return false;
+        }
+    }
+
+    private static Node requireNonEmpty(String file, @Nullable Node tree) {
+        if (tree == null) {
+            throw RegistryException.of(ErrorCode.INVALID_REQUEST, file + " is empty", "");
+        }
+        return tree;
+    }
+
+    /**
+     * Returns the error for malformed YAML.
+     *
+     * @param text the file's content, or empty if it is too large to read again
+     */
+    private static RegistryException malformed(String file, String text, YAMLException error) {
+        Optional<String> diagnosis = SyntaxErrors.describe(ConfigFormat.CONFIG_FORMAT_YAML, text);
+        if (diagnosis.isEmpty() && error instanceof MarkedYAMLException markedError) {
+            Faults faults = new Faults(file);
+            faults.add(markedError.getProblemMark(), "", "malformed: " + problem(markedError));
+            return faults.asException();
+        }
+        return SyntaxErrors.invalidFile(file, diagnosis.orElse("malformed: " + error.getMessage()));
+    }
+
+    private static String problem(MarkedYAMLException e) {
+        String context = e.getContext();
+        return (context == null ? "" : context + ", ") + e.getProblem();
+    }
+}

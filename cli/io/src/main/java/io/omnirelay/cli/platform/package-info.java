@@ -1,0 +1,5 @@
+/** What depends on the operating system. */
+@NullMarked
+package io.omnirelay.cli.platform;
+
+import org.jspecify.annotations.NullMarked;
