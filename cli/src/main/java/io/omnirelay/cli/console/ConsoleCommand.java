@@ -47,8 +47,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (port < 0 || port > 65_535) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--port is not a valid port: " + port, "Specify 1 to 65535.");
+            throw ConsoleErrors.invalidPort(port);
         }
         ContextResolver resolver = ContextResolver.resolve(global.context(), streams);
         ClientContext context = Session.load(resolver.requireReadable());
@@ -76,11 +75,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         try {
             return LoopbackProxy.start(port, nodeClient);
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "port " + port + " of 127.0.0.1 cannot be used: " + FileErrors.reason(e),
-                    "Leave --port out, or give a free one.",
-                    e);
+            throw ConsoleErrors.cannotListen(port, e);
         }
     }
 

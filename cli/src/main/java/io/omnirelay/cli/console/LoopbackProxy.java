@@ -90,7 +90,7 @@ final class LoopbackProxy implements AutoCloseable {
             String firstSegment = path.substring(1, end < 0 ? path.length() : end);
             if (!isLoopbackHost(exchange.getRequestHeaders().getFirst("host"))) {
                 // If another site's name resolved to this address, its pages would share our origin (DNS rebinding).
-                refuse(exchange, 421, "This address is for 127.0.0.1 only.");
+                refuse(exchange, 421, "The Host header must be 127.0.0.1 or localhost, with the console's port.");
             } else if (end > 0 && equalsInConstantTime(firstSegment, secret)) {
                 forward(exchange, path.substring(end));
             } else if (end < 0
@@ -141,7 +141,7 @@ final class LoopbackProxy implements AutoCloseable {
         }
         String node = pathStart == 0 ? null : requestPath.substring(2, pathStart);
         if (node != null && !nodeClient.hasNode(node)) {
-            refuse(exchange, 404, "client.yaml names no such node.");
+            refuse(exchange, 404, "The node in the URL is not listed in client.yaml.");
             return;
         }
         String path = requestPath.substring(pathStart);

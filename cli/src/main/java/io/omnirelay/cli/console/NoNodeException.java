@@ -29,7 +29,7 @@ final class NoNodeException extends IOException {
                 .with("status", status())
                 .with("code", code.name())
                 .with("detail", getMessage())
-                .with("hint", "omnirelay quorum status shows what is wrong");
+                .with("hint", "To check the nodes, run: omnirelay quorum status");
         return JsonWriter.compact(problem).getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -89,10 +89,7 @@ final class NodeHttpClient implements AutoCloseable {
             }
         }
         if (addresses.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "the context names no HTTPS port" + (nodeId == null ? "" : " of " + nodeId),
-                    "Add httpsPort to the endpoints of client.yaml.");
+            throw ConsoleErrors.noHttpsEndpoint(nodeId);
         }
         boolean usesCertificate = context.certificate() != null && context.key() != null;
         HttpClient http = HttpClient.newBuilder()
@@ -123,11 +120,7 @@ final class NodeHttpClient implements AutoCloseable {
             tls.init(keyManagers, trustManagers, null);
             return tls;
         } catch (IOException | IllegalArgumentException | GeneralSecurityException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "the certificates of the context cannot be used: " + e.getMessage(),
-                    "Check ca, certificate and key in client.yaml.",
-                    e);
+            throw ConsoleErrors.unusableCertificates(e);
         }
     }
 

@@ -110,10 +110,7 @@ public final class ContextCommand {
         var unused = Session.load(file);
         Optional<Path> other = contexts.find(name).filter(existingPath -> !existingPath.equals(file));
         if (other.isPresent() && !replace) {
-            throw RegistryException.of(
-                    ErrorCode.ALREADY_EXISTS,
-                    "the context " + name + " already stands for " + other.get(),
-                    "Choose another name, or add --replace.");
+            throw ContextErrors.alreadyExists(name, other.get());
         }
         // Stores the name. If this replaces the selected context, its new file is then selected.
         contexts.put(name, file);
@@ -164,7 +161,8 @@ public final class ContextCommand {
             @Option(
                             names = "--server",
                             paramLabel = "HOST:PORT",
-                            description = "Ask this member, at its HTTPS port, if the file names no current member.")
+                            description = "Query this member, at its HTTPS port, if the file lists no current"
+                                            + " member.")
                     @Nullable
                     String server)
             throws IOException {
@@ -196,9 +194,6 @@ public final class ContextCommand {
 
     private Path require(String name) {
         return contexts.find(name)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.NOT_FOUND,
-                        "there is no context " + name,
-                        "See omnirelay context list, or add it with omnirelay context add."));
+                .orElseThrow(() -> ContextErrors.notFound(name));
     }
 }

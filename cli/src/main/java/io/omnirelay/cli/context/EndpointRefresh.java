@@ -30,10 +30,7 @@ final class EndpointRefresh {
             return context;
         }
         if (!force && !CurrentMembers.areDirect(context.endpoints(), endpoints)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "no endpoint of this context is the address of a member, so it may go through a load balancer or a proxy",
-                    "Add --force if this machine can reach the members directly.");
+            throw ContextErrors.indirectEndpoints();
         }
         return new ClientContext(
                 context.name(),

@@ -117,7 +117,7 @@ public final class VersionCommand implements Callable<Integer> {
                             node,
                             e.getCause() instanceof RegistryException registryError
                                     ? registryError
-                                    : RegistryException.of(ErrorCode.INTERNAL, e.toString(), "", e));
+                                    : ContextErrors.versionQueryFailed(e));
                 }
             });
             if (servers.isEmpty()) {

@@ -22,7 +22,7 @@ public final class AddressChecks {
     public static Optional<Finding> checkContext(List<Endpoint> context, List<Endpoint> members) {
         return CurrentMembers.areStale(context, members)
                 ? Optional.of(Check.ADDRESSES
-                        .warning("client.yaml", difference(context, members), "update it")
+                        .warning("client.yaml", difference(context, members), "Update its endpoints")
                         .withCommand("omnirelay context refresh"))
                 : Optional.empty();
     }
@@ -38,14 +38,15 @@ public final class AddressChecks {
                 ? Optional.of(Check.ADDRESSES
                         .warning(
                                 region.getName(),
-                                "as the other regions know it, " + difference(configuredEndpoints, members),
-                                "refresh this region's client.yaml, and add the region again at the primary")
+                                "the replication configuration for this region is out of date: " + difference(configuredEndpoints, members),
+                                "Refresh this region's client.yaml, and add the region again at the"
+                                        + " primary")
                         .withCommand("omnirelay mesh replication add " + region.getName() + " --from-context FILE"))
                 : Optional.empty();
     }
 
     private static String difference(List<Endpoint> configuredEndpoints, List<Endpoint> members) {
-        return "it names " + ids(configuredEndpoints) + ", but the members are " + ids(members);
+        return "it lists " + ids(configuredEndpoints) + ", but the members are " + ids(members);
     }
 
     private static String ids(List<Endpoint> endpoints) {

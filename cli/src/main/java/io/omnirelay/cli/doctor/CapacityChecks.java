@@ -27,9 +27,9 @@ public final class CapacityChecks {
         capacity.getRecordsList().stream()
                 .filter(CapacityChecks::isNearlyFull)
                 .forEach(kind -> findings.add(warning(kind)));
-        findings.addAll(checkUsage(capacity.getRecordBytes(), "for records", "limits.principal-record-bytes-max"));
+        findings.addAll(checkUsage(capacity.getRecordBytes(), "quota for records", "limits.principal-record-bytes-max"));
         findings.addAll(checkUsage(
-                capacity.getJournalBytes(), "of the journal per hour", "limits.principal-journal-bytes-per-hour"));
+                capacity.getJournalBytes(), "quota for audit history per hour", "limits.principal-journal-bytes-per-hour"));
         if (findings.isEmpty()) {
             findings.add(Check.CAPACITY.ok("quorum", "there is room for more records"));
         }
@@ -51,7 +51,7 @@ public final class CapacityChecks {
                         "quorum",
                         each.getPrincipal() + " uses " + Quantity.formatBytes(each.getBytes()) + " of its "
                                 + Quantity.formatBytes(usage.getBytesMax()) + " " + purpose,
-                        "have it store less, or raise " + setting + " on every node"))
+                        "Reduce what this principal writes, or raise " + setting + " on every node."))
                 .toList();
     }
 
@@ -65,7 +65,7 @@ public final class CapacityChecks {
         return Check.CAPACITY.warning(
                 "quorum",
                 kind.getRecords() + " of at most " + kind.getRecordsMax() + " " + kind.getKind() + " records exist",
-                "remove those that are no longer needed"
-                        + (hasConfigurableLimit ? ", or raise limits.peers-max on every node" : ""));
+                "Remove the records that are no longer needed"
+                        + (hasConfigurableLimit ? ", or raise limits.peers-max on every node." : "."));
     }
 }

@@ -82,8 +82,9 @@ public final class CertificateChecks {
                     memberCertificates,
                     now,
                     renewsAutomatically
-                            ? "its log says why it was not renewed; if you issued it yourself, replace it in place"
-                            : "members renew their certificates by themselves once the upgrade is finalized",
+                            ? "Check the member's log to see why renewal failed."
+                                    + " If you issued the certificate yourself, replace its file."
+                            : "Members renew their certificates automatically once the upgrade is finalized",
                     renewsAutomatically ? "" : "omnirelay quorum upgrade finalize --yes"));
         }
         findings.addAll(checkAuthorities(authorities, now));
@@ -119,8 +120,9 @@ public final class CertificateChecks {
                                 validity -> Check.AUTHORITY.warning(
                                         validity.subject(),
                                         validity.describe(now),
-                                        "add a new CA to every file that has this one, issue certificates from the new CA,"
-                                                + " then remove the old one: \"To change a CA\" in docs/operations/certificates.md"))
+                                        "Replace the CA with omnirelay quorum ca rotate."
+                                                + " For the steps, or for a CA of your own, see \"To change a CA\""
+                                                + " in docs/operations/certificates.md"))
                         .toList(),
                 earliestExpiring(distinctAuthorities)
                         .map(validity -> Check.AUTHORITY.ok(validity.subject(), validity.describe(now))));

@@ -37,7 +37,7 @@ public final class CertificateFiles {
         } catch (IOException e) {
             return List.of(Check.CERTIFICATE.unknown(subject, file + " cannot be read: " + FileErrors.reason(e)));
         } catch (CertificateException e) {
-            return List.of(Check.CERTIFICATE.warning(subject, file + " holds no certificate", "replace the file"));
+            return List.of(Check.CERTIFICATE.warning(subject, file + " holds no certificate", "Replace the file with a PEM certificate."));
         }
     }
 
@@ -53,7 +53,7 @@ public final class CertificateFiles {
         } catch (IOException e) {
             return List.of(Check.AUTHORITY.unknown("quorum", file + " cannot be read: " + FileErrors.reason(e)));
         } catch (CertificateException e) {
-            return List.of(Check.AUTHORITY.warning("quorum", file + " holds no certificate", "replace the file"));
+            return List.of(Check.AUTHORITY.warning("quorum", file + " holds no certificate", "Replace the file with a PEM certificate."));
         }
     }
 

@@ -42,8 +42,7 @@ public final class DiskChecks {
      */
     public static Finding checkSyncLatency(String subject, SyncTimes times, long electionTimeoutMs) {
         Duration p99Max = Duration.ofMillis(electionTimeoutMs / ELECTION_TIMEOUT_DIVISOR);
-        // "The slowest of 100" is the 99th percentile.
-        String observation = "a synced write takes " + Quantity.formatDuration(times.median()) + ", the slowest of 100 "
+        String observation = "a synced write takes " + Quantity.formatDuration(times.median()) + " (median), p99 "
                 + Quantity.formatDuration(times.p99());
         if (times.median().compareTo(MEDIAN_MAX) > 0 || times.p99().compareTo(p99Max) > 0) {
             return Check.DISK_SPEED.warning(
@@ -51,7 +50,7 @@ public final class DiskChecks {
                     observation
                             + "; the recommended limits are "
                             + Quantity.formatDuration(MEDIAN_MAX) + " and " + Quantity.formatDuration(p99Max),
-                    "move the data to a faster or less busy disk");
+                    "Move the data to a faster or less busy disk.");
         }
         return Check.DISK_SPEED.ok(subject, observation);
     }
@@ -69,9 +68,9 @@ public final class DiskChecks {
                 ? Check.DISK_ROOM.ok(subject, observation)
                 : Check.DISK_ROOM.warning(
                         subject,
-                        observation + "; below " + Quantity.formatBytes(freeBytesMin)
-                                + " and what compactions need, changes are refused",
-                        "free space, or move the data to a larger disk");
+                        observation + "; writes are refused below " + Quantity.formatBytes(freeBytesMin)
+                                + " plus the space reserved for compactions",
+                        "Free up disk space, or move the data to a larger disk.");
     }
 
     /**
@@ -86,7 +85,7 @@ public final class DiskChecks {
         String observation = usedPercent + " % of the inodes used";
         return usedPercent < INODES_USED_PERCENT_MAX
                 ? Check.DISK_FILES.ok(subject, observation)
-                : Check.DISK_FILES.warning(subject, observation, "delete small files of other programs on that disk");
+                : Check.DISK_FILES.warning(subject, observation, "Delete unneeded files of other programs from that disk.");
     }
 
     /**
@@ -98,16 +97,16 @@ public final class DiskChecks {
         String name = type.toLowerCase(Locale.ROOT);
         if (IN_MEMORY_FILE_SYSTEMS.contains(name)) {
             return Check.FILE_SYSTEM
-                    .warning(subject, "the data are in memory (" + name + ")", "move them to a disk")
+                    .warning(subject, "the data directory is on an in-memory file system (" + name + ")", "Move it to a disk, and update this setting")
                     .withCommand("node.data-dir");
         }
         if (NETWORK_FILE_SYSTEMS.contains(name)) {
             return Check.FILE_SYSTEM
                     .warning(
                             subject,
-                            "the data are on a network file system (" + name
-                                    + "), which may acknowledge what it has not" + " written",
-                            "move them to a local disk")
+                            "the data directory is on a network file system (" + name
+                                    + "), which may acknowledge writes before they are durable",
+                            "Move it to a local disk, and update this setting")
                     .withCommand("node.data-dir");
         }
         return Check.FILE_SYSTEM.ok(subject, name);

@@ -18,7 +18,8 @@ public final class ExpiryChecks {
                                 summary,
                                 summary.getHeld(),
                                 summary.getHeldRolesMap().keySet()),
-                        "check that peers can reach the registry; release the guard only if they are gone")
+                        "Check that the peers can reach the registry."
+                                + " Only if they are really down, let their leases expire")
                 .withCommand("omnirelay mesh leases release-guard --reason REASON");
     }
 }

@@ -99,7 +99,8 @@ public final class FailoverChecks {
                     .forEach(finding -> notes.accept("cluster " + finding.subject() + ": " + finding.observation()));
         } catch (RegistryException e) {
             notes.accept(
-                    "automatic failover needs unhealthyFor and a ready target, and never applies to a region. Failed to check this: "
+                    "failed to check the requirements of automatic failover (unhealthyFor is set, a"
+                            + " target is ready, and the cluster is not a region): "
                             + e.detail().getMessage());
         }
     }
@@ -115,22 +116,23 @@ public final class FailoverChecks {
             return Check.FAILOVER
                     .warning(
                             id,
-                            "the mode automatic has no effect: " + ClusterHandlers.describeRegionRule(id),
-                            "set the mode to manual")
+                            "automatic failover has no effect: " + ClusterHandlers.describeRegionRule(id),
+                            "Set the failover mode to manual")
                     .withCommand(update + " --failover-mode manual");
         }
         if (!ClusterKind.failsOverAutomatically(cluster)) {
             return Check.FAILOVER
                     .warning(
                             id,
-                            "the mode automatic has no effect until unhealthyFor is set",
-                            "set the mode manual, or finalize any upgrade and then set that time")
+                            "automatic failover has no effect until unhealthyFor is set",
+                            "Set the failover mode to manual, or finalize any pending upgrade and then"
+                                    + " set unhealthyFor")
                     .withCommand(update + " --unhealthy-for 1m");
         }
         for (String targetId : cluster.getFailoverPolicy().getTargetsList()) {
             if (!clustersById.containsKey(targetId)) {
                 return Check.FAILOVER.warning(
-                        id, "its failover target " + targetId + " does not exist", "create it, or correct the targets");
+                        id, "its failover target " + targetId + " does not exist", "Create that cluster, or remove it from the failover targets.");
             }
         }
         if (cluster.hasFailedOverAt()
@@ -140,7 +142,7 @@ public final class FailoverChecks {
                     .warning(
                             id,
                             "it is not ready after the failover at " + Names.format(cluster.getFailedOverAt()),
-                            "mark it as ready once it is repaired")
+                            "Mark the cluster as ready once it is repaired")
                     .withCommand(update + " --ready true");
         }
         if (!ClusterKind.isMonitored(cluster)) {
@@ -152,7 +154,7 @@ public final class FailoverChecks {
             return Check.FAILOVER.warning(
                     id,
                     "it cannot fail over automatically now: " + problem.get(),
-                    "see docs/operations/cluster-failover.md");
+                    "See docs/operations/cluster-failover.md");
         }
         Map<Boolean, Long> countsByLease =
                 healthyPeers(id).collect(Collectors.partitioningBy(Peer::hasLease, Collectors.counting()));
@@ -160,14 +162,15 @@ public final class FailoverChecks {
             return Check.FAILOVER.warning(
                     id,
                     "it has peers without a lease, which count as healthy even after they have died",
-                    "register them with a lease, as mesh run and the SDK do");
+                    "Register them with a lease, as mesh run and the SDK do.");
         }
         if (!leases.hasGuardHoldMax() && countsByLease.getOrDefault(true, 0L) > leases.getGuardExpiriesMax()) {
             return Check.FAILOVER.warning(
                     id,
                     "it has more than " + leases.getGuardExpiriesMax()
                             + " peers, so the mass-expiry guard would prevent a failover if they all failed at once",
-                    "finalize the upgrade to feature level 5, and leave leases.expiry-guard-hold-max-ms above 0");
+                    "Finalize the upgrade to feature level 5, and keep leases.expiry-guard-hold-max-ms"
+                            + " above 0.");
         }
         return Check.FAILOVER.ok(id, "a target is ready to take over");
     }

@@ -7,7 +7,7 @@ import java.util.Locale;
  *
  * @param subject what was checked: a node, this machine or the quorum
  * @param observation the observed value, or why it is unavailable
- * @param help how to fix the problem; empty if there is none
+ * @param help sentences that say how to fix the problem, without the last period if a command follows; may be empty
  * @param command the command to run or the setting to change; may be empty
  */
 public record Finding(Check check, String subject, Result result, String observation, String help, String command) {
@@ -40,7 +40,7 @@ public record Finding(Check check, String subject, Result result, String observa
 
     /** Formats the finding as one line, for commands that print warnings below a table. */
     public String toLine() {
-        return subject + ": " + observation + (help.isEmpty() ? "" : ": " + help)
+        return subject + ": " + observation + (help.isEmpty() ? "" : ". " + help)
                 + (command.isEmpty() ? "" : ": " + command);
     }
 }

@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 public final class IsolationChecks {
     private static final String RESTRICT_COMMAND = "omnirelay mesh services restrict ";
     private static final String REVIEW_ROLES_HINT =
-            "remove any role that does not belong from this command, and run it";
+            "Restrict it to the intended roles. Remove any others from this command, and run it";
 
     private static final Binding UNLIMITED_OPERATOR =
             Binding.newBuilder().setRole("mesh.operate").build();
@@ -104,9 +104,10 @@ public final class IsolationChecks {
             notes.accept("could not check which services a peer of any role can join: " + e.getMessage());
             return;
         }
-        String observation = "a credential that is limited to a role can join these services by their labels: "
+        String observation = "a credential that is limited to a role could still receive the traffic of these"
+                        + " services, because they select peers by labels alone: "
                 + openServices.stream().map(Service::getName).collect(Collectors.joining(", "));
-        String help = "Close each with: " + RESTRICT_COMMAND + "NAME --role ROLE";
+        String help = "Restrict each service to its intended roles: " + RESTRICT_COMMAND + "NAME --role ROLE";
         if (mustReject) {
             throw RegistryException.of(ErrorCode.PRECONDITION_FAILED, observation, help);
         }
@@ -150,7 +151,7 @@ public final class IsolationChecks {
         if (ServiceRules.isOpen(service)) {
             reportOpen(
                     subject,
-                    "a peer of any role can join it by the labels " + service.getLabelSelector(),
+                    "a peer of any role can join this service by setting the labels " + service.getLabelSelector(),
                     REVIEW_ROLES_HINT,
                     RESTRICT_COMMAND + service.getName() + roleOptions("--role", service.getLabelSelector()));
         } else if (ServiceRules.roles(service).contains(ServiceRules.WORKER_ROLE)
@@ -158,8 +159,8 @@ public final class IsolationChecks {
                 && !service.getLabelSelector().contains(ServiceRules.NAMESPACE_LABEL)) {
             reportOpen(
                     subject,
-                    "the workers of every namespace can join it",
-                    "name the namespace of its workers",
+                    "the workers of every namespace can join this service",
+                    "Restrict the service to the workers of one namespace",
                     RESTRICT_COMMAND + service.getName() + " --selector " + ServiceRules.NAMESPACE_LABEL
                             + "=NAMESPACE");
         }
@@ -171,7 +172,7 @@ public final class IsolationChecks {
                 && policy.getPeerRolesCount() == 0) {
             reportOpen(
                     "namespace " + policy.getNamespace(),
-                    "a peer of any role can get its shards by the labels " + policy.getPeerSelector(),
+                    "a peer of any role can be assigned its shards by setting the labels " + policy.getPeerSelector(),
                     REVIEW_ROLES_HINT,
                     "omnirelay mesh shards rebalance policy restrict " + policy.getNamespace()
                             + roleOptions("--peer-role", policy.getPeerSelector()));
@@ -197,7 +198,7 @@ public final class IsolationChecks {
         reportOpen(
                 "binding " + binding.getId(),
                 "its holder can take the locks and renew the leases of all teams",
-                "name the locks that its holder needs",
+                "Limit the binding to the locks that its holder needs",
                 "omnirelay mesh access bindings grant --id " + binding.getId() + subject + " --rpc "
                         + String.join(",", rpcs)
                         + (binding.hasExpiresAt() ? " --expires-at " + Timestamps.toString(binding.getExpiresAt()) : "")
@@ -234,8 +235,8 @@ public final class IsolationChecks {
             findings.add(Check.ISOLATION
                     .warning(
                             "service " + service.getName(),
-                            "its name in DNS leads to another service, whose name differs only in case",
-                            "give it a name of its own")
+                            "its DNS name resolves to another service, whose name differs only in case",
+                            "Define the service under a unique name")
                     .withCommand("omnirelay mesh services put NAME --role " + service.getName()));
         }
     }

@@ -23,7 +23,7 @@ public final class IssuerChecks {
             // These are the reasons why the member cannot update or load its TLS files.
             member.getProblemsList()
                     .forEach(problem ->
-                            findings.add(Check.ISSUER.warning(member.getNode(), problem, "correct its files")));
+                            findings.add(Check.ISSUER.warning(member.getNode(), problem, "Fix the member's TLS files.")));
         }
         checkKeyHolders(response, AuthorityKind.AUTHORITY_KIND_WORKLOAD, "workload")
                 .ifPresent(findings::add);
@@ -50,7 +50,7 @@ public final class IssuerChecks {
                                 .warning(
                                         "quorum",
                                         "no running member can issue or renew " + kindName + " certificates",
-                                        "start a member that has the key, or replace the CA")
+                                        "Start a member that has the CA key, or replace the CA")
                                 .withCommand("omnirelay quorum ca rotate " + kindName + " --force")
                         : Check.ISSUER.ok(
                                 "quorum", kindName + " certificates are issued by " + String.join(", ", issuingNodes)));

@@ -38,7 +38,7 @@ public final class JavaChecks {
                         .warning(
                                 subject,
                                 observation + ", and the intrinsic is enabled",
-                                "update to Java " + fix.get() + " or newer, or turn the intrinsic off")
+                                "Update to Java " + fix.get() + " or newer, or turn the intrinsic off")
                         .withCommand(optionsVariable + "=" + Base64Defect.WORKAROUND)
                 : Check.JAVA.ok(subject, observation + ", which is not in use; Java " + fix.get() + " fixes it");
     }

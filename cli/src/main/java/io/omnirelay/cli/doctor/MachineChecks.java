@@ -25,13 +25,13 @@ public final class MachineChecks {
             return Check.MEMORY
                     .warning(
                             MACHINE,
-                            observation + "; its nodes may use " + Quantity.formatBytes(peakDemand),
-                            "add memory, or give the nodes smaller heaps")
+                            observation + "; the nodes on this machine may use up to " + Quantity.formatBytes(peakDemand),
+                            "Add memory, or give the nodes smaller heaps")
                     .withCommand("OMNIRELAY_SERVER_JAVA_OPTS=-Xmx512m");
         }
         return availableBytes >= AVAILABLE_BYTES_MIN
                 ? Check.MEMORY.ok(MACHINE, observation)
-                : Check.MEMORY.warning(MACHINE, "only " + observation, "stop other programs, or add memory");
+                : Check.MEMORY.warning(MACHINE, "only " + observation, "Stop other programs, or add memory.");
     }
 
     /** Returns the most memory, in bytes, that a node with this heap size and these settings may use. */
@@ -44,7 +44,7 @@ public final class MachineChecks {
         return swappedBytes <= SWAPPED_BYTES_MAX
                 ? Check.SWAP.ok(node, observation)
                 : Check.SWAP
-                        .warning(node, observation, "add memory, and keep the system from swapping programs out")
+                        .warning(node, observation, "Add memory, and reduce swapping")
                         .withCommand("sysctl vm.swappiness=1");
     }
 
@@ -59,7 +59,8 @@ public final class MachineChecks {
                         .warning(
                                 node,
                                 observation + ", and up to " + peakDemand + " needed",
-                                "raise the limit of the service, or lower limits.connections-max")
+                                "Lower limits.connections-max, or raise the limit in the node's systemd"
+                                        + " unit")
                         .withCommand("LimitNOFILE=65536");
     }
 
@@ -73,9 +74,9 @@ public final class MachineChecks {
             case "yes" -> Check.CLOCK_SYNC.ok(MACHINE, "the clock is set by a time service");
             case "no" ->
                 Check.CLOCK_SYNC
-                        .warning(MACHINE, "no time service sets the clock", "enable time synchronization")
+                        .warning(MACHINE, "the clock is not synchronized by NTP", "Enable time synchronization")
                         .withCommand("timedatectl set-ntp true");
-            default -> Check.CLOCK_SYNC.unknown(MACHINE, "the system does not report it (timedatectl)");
+            default -> Check.CLOCK_SYNC.unknown(MACHINE, "timedatectl does not report whether the clock is synchronized");
         };
     }
 }

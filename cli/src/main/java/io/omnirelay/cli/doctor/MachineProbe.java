@@ -34,7 +34,7 @@ public final class MachineProbe {
         Long available = memory.get("MemAvailable");
         return List.of(
                 total == null || available == null
-                        ? Check.MEMORY.unknown("this machine", "the system does not report it (/proc/meminfo)")
+                        ? Check.MEMORY.unknown("this machine", "failed to read the memory size from /proc/meminfo")
                         : MachineChecks.checkMemory(total, available, peakDemandBytes),
                 MachineChecks.checkClockSync(
                         SystemCommand.output("timedatectl", "show", "-p", "NTPSynchronized", "--value")));
@@ -47,12 +47,12 @@ public final class MachineProbe {
         Long swappedBytes = readByteSizes(process.resolve("status")).get("VmSwap");
         findings.add(
                 swappedBytes == null
-                        ? Check.SWAP.unknown(node, "the system does not report it for process " + pid)
+                        ? Check.SWAP.unknown(node, "failed to read the value from /proc for process " + pid)
                         : MachineChecks.checkSwap(node, swappedBytes));
         OptionalLong limit = parseOpenFileLimit(readOrEmpty(process.resolve("limits")));
         findings.add(
                 limit.isEmpty()
-                        ? Check.OPEN_FILES.unknown(node, "the system does not report it for process " + pid)
+                        ? Check.OPEN_FILES.unknown(node, "failed to read the value from /proc for process " + pid)
                         : MachineChecks.checkOpenFiles(node, limit.getAsLong(), settings));
         return findings;
     }

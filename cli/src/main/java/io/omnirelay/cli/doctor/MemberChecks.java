@@ -23,7 +23,7 @@ public final class MemberChecks {
     /** The offset between this machine's clock and the members' above which a warning is shown. */
     private static final Duration LOCAL_CLOCK_OFFSET_MAX = Duration.ofSeconds(30);
 
-    private static final String TIME_SYNC_HINT = "synchronize the clock there with a time service such as chrony";
+    private static final String TIME_SYNC_HINT = "Synchronize the clocks with a time service such as chrony.";
 
     private MemberChecks() {}
 
@@ -60,15 +60,16 @@ public final class MemberChecks {
             return Check.DISK_ROOM
                     .warning(
                             node,
-                            "disk low, " + freeBytes + " bytes free: writes that add data are refused while it leads",
-                            "free space; meanwhile another member can lead")
+                            "disk low, " + freeBytes + " bytes free: writes that add data are refused while this member is"
+                                            + " the leader",
+                            "Free up disk space. Until then, if this member is the leader, run")
                     .withCommand("omnirelay quorum transfer-leadership");
         }
         String observation = Quantity.formatBytes(freeBytes) + " free";
         return freeBytes >= DISK_FREE_BYTES_MIN
                 ? Check.DISK_ROOM.ok(node, observation)
                 : Check.DISK_ROOM.warning(
-                        node, "only " + observation + " on its disk", "free space before it is used up");
+                        node, "only " + observation + " on its disk", "Free up disk space, or enlarge the disk.");
     }
 
     /** Merges the disk problems that all members report, because the affected member itself may not respond. */
@@ -79,7 +80,7 @@ public final class MemberChecks {
                 String observation = "its disk (" + problem.getPath() + ") " + describe(problem.getKind());
                 findings.putIfAbsent(
                         problem.getNode() + " " + problem.getKindValue(),
-                        Check.DISK_HEALTH.warning(problem.getNode(), observation, problem.getMessage()));
+                        Check.DISK_HEALTH.warning(problem.getNode(), observation + ": " + problem.getMessage(), "See docs/operations/disks.md"));
             }
         }
         return findings.isEmpty()
@@ -113,8 +114,8 @@ public final class MemberChecks {
                         .warning(
                                 node,
                                 lagEntries + " log entries behind",
-                                "it catches up by itself; if it does not, look for a slow disk or network on its"
-                                        + " machine")
+                                "The member should catch up automatically."
+                                        + " If it does not, check the disk and network on its host")
                         .withCommand("omnirelay doctor");
     }
 
@@ -133,8 +134,9 @@ public final class MemberChecks {
                 : Check.VOTE
                         .warning(
                                 String.join(", ", nonVoters),
-                                "no vote yet",
-                                "it is joining or being repaired, or its removal was interrupted; this shows the next step")
+                                "not a voting member",
+                                "The member is joining or being repaired, or its removal was"
+                                        + " interrupted. For the next step, run")
                         .withCommand("omnirelay quorum members list");
     }
 
@@ -155,7 +157,7 @@ public final class MemberChecks {
         String observation = nodesByVersion.entrySet().stream()
                 .map(version -> version.getKey() + " on " + String.join(", ", version.getValue()))
                 .collect(Collectors.joining("; "));
-        return Check.VERSION.warning("quorum", "several versions: " + observation, "upgrade the others, one at a time");
+        return Check.VERSION.warning("quorum", "the members run different versions: " + observation, "Upgrade the remaining members, one at a time.");
     }
 
     private static List<Finding> checkClocks(List<MemberFacts> members) {
@@ -191,7 +193,7 @@ public final class MemberChecks {
         if (localOffset.compareTo(LOCAL_CLOCK_OFFSET_MAX) > 0) {
             findings.add(Check.CLOCK.warning(
                     "this machine",
-                    "its clock is " + Quantity.formatDuration(localOffset) + " off the members'",
+                    "its clock is " + Quantity.formatDuration(localOffset) + " off from the members' clocks",
                     TIME_SYNC_HINT));
         }
         return findings;

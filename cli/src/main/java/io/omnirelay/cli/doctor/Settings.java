@@ -53,7 +53,7 @@ public final class Settings {
                     settings,
                     "storage.free-bytes-min",
                     "the disk may fill up until the node stops",
-                    "remove the setting: the default is 512 MiB"));
+                    "Remove the setting to use the default of 512 MiB."));
         }
         if (settings.getOrDefault("listen.cors-origins", "").equals("*")) {
             findings.add(warning(
@@ -61,7 +61,7 @@ public final class Settings {
                     settings,
                     "listen.cors-origins",
                     "any web page can use a token that its visitor's browser holds",
-                    "list only the origins that need access"));
+                    "List only the origins that need access."));
         }
         if (numberOrDefault(settings, "tls.reload-interval-ms", 1) == 0) {
             findings.add(warning(
@@ -69,7 +69,7 @@ public final class Settings {
                     settings,
                     "tls.reload-interval-ms",
                     "renewed certificates are not used until a reload is requested",
-                    "remove the setting: the default is 10 s"));
+                    "Remove the setting to use the default of 10 s."));
         }
         if (numberOrDefault(settings, "raft.election-timeout-min-ms", ELECTION_TIMEOUT_MS_MIN)
                 < ELECTION_TIMEOUT_MS_MIN) {
@@ -77,8 +77,8 @@ public final class Settings {
                     node,
                     settings,
                     "raft.election-timeout-min-ms",
-                    "load or a pause costs the leader its leadership",
-                    "remove the setting: the default is 1 s"));
+                    "high load or a short pause can cause needless leader elections",
+                    "Remove the setting to use the default of 1 s."));
         }
         // The node holds the key of the CA that issues workload certificates. Unless issued-only is set, it accepts any
         // certificate signed by that key, even one that the registry never issued.
@@ -89,7 +89,7 @@ public final class Settings {
                     settings,
                     "bootstrap.issuer.issued-only",
                     "anyone who steals the workload CA's key can become an administrator",
-                    "set it to true on every node"));
+                    "Set it to true on every node."));
         }
         // With initial-state "new", a node that has lost its data starts empty and forgets its earlier Raft votes.
         if (hasData && settings.getOrDefault("node.initial-state", "").equals("new")) {
@@ -98,9 +98,9 @@ public final class Settings {
                     settings,
                     "node.initial-state",
                     "if the node loses its data, it may vote twice",
-                    "set it to existing now that the node has run"));
+                    "Set it to existing now that the node has run."));
         }
-        return findings.isEmpty() ? List.of(Check.SETTINGS.ok(node, "none is dangerous")) : findings;
+        return findings.isEmpty() ? List.of(Check.SETTINGS.ok(node, "no dangerous settings")) : findings;
     }
 
     private static Finding warning(String node, Map<String, String> settings, String key, String risk, String help) {

@@ -85,10 +85,7 @@ public record AotCache(Path file, AotSources sources) {
      */
     public void complete(String fingerprint) throws IOException {
         if (!sources.fingerprint().equals(Optional.of(fingerprint))) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the jars in " + sources.library() + " changed while a cache of them was made",
-                    "Everything works without the caches, but starts more slowly.");
+            throw InstallationErrors.jarsChanged(sources.library());
         }
         Files.move(pendingCacheFile(), file, StandardCopyOption.ATOMIC_MOVE);
         try (TemporaryFile text = TemporaryFile.createNextTo(fingerprintFile(), Access.DEFAULT)) {

@@ -95,10 +95,7 @@ public static final String REHEARSAL = "io.omnirelay.cli.Rehearsal";
      */
     public Installation requireServer() {
         if (!hasServer()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "this command needs the server, and the package omnirelay-cli does not include it",
-                    "Install the package meshkit-registry; see docs/operations/install.md.");
+            throw InstallationErrors.serverNotInstalled();
         }
         return this;
     }

@@ -30,10 +30,7 @@ final class AgentHttpServer {
             URI uri = URI.create("//" + address);
             server = HttpServer.create(new InetSocketAddress(uri.getHost(), uri.getPort()), 0);
         } catch (IOException | IllegalArgumentException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "--listen " + address + ": " + e.getMessage(),
-                    "Specify HOST:PORT with a free port.");
+            throw ProbeErrors.cannotListen(address, e);
         }
         route(
                 server,

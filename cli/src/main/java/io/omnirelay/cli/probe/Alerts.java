@@ -63,7 +63,7 @@ final class Alerts {
                                 ProbeResults.newBuilder().addAllResults(results).build()));
                 markSent(batch.getKey(), results);
             } catch (IOException e) {
-                log.accept(batch.getKey() + " has not been notified yet: " + e);
+                log.accept("Failed to notify " + batch.getKey() + "; will retry: " + e);
             }
         }
     }

@@ -45,7 +45,8 @@ final class CanaryReads implements Probe {
                     readFailure = Outcome.of(
                             false,
                             e.code() == ErrorCode.NOT_FOUND
-                                    ? "there is no canary; set probes.canary-interval-ms on the nodes"
+                                    ? "there is no canary document to read; set probes.canary-interval-ms"
+                                            + " on the nodes"
                                     : String.valueOf(e.getMessage()));
                     continue;
                 }

@@ -77,10 +77,7 @@ final class ProbeAgent {
                         configFile.toAbsolutePath().toString(), InputStream.nullInputStream(), ProbeFile.newBuilder())
                 .build();
         if (file.getProbesCount() == 0) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    configFile + " has no probes",
-                    "docs/operations/probes.md has an example.");
+            throw ProbeErrors.noProbes(configFile);
         }
         if (file.equals(activeConfig)) {
             return false;
@@ -98,7 +95,7 @@ final class ProbeAgent {
         // Report only which tasks fail: their errors may quote the configuration file, which has secrets.
         String failingTasks = String.join("; ", taskErrors.keySet());
         return Probe.Outcome.of(
-                failingTasks.isEmpty(), failingTasks.isEmpty() ? "runs" : failingTasks + "; its output says why");
+                failingTasks.isEmpty(), failingTasks.isEmpty() ? "runs" : failingTasks + "; see the agent's output for details");
     }
 
     List<ProbeResult> runOnce() {
@@ -116,18 +113,15 @@ final class ProbeAgent {
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS)) {
             if (lock.tryLock() == null) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "another agent uses " + files.directory(),
-                        "Name another directory with --data.");
+                throw ProbeErrors.directoryInUse(files.directory());
             }
             log(scheduler.latest().size() + " probes running; results and reports: " + files.directory());
-            Thread.startVirtualThread(() -> repeat("failed to send alerts", ALERT_INTERVAL_MS, alerts::send));
+            Thread.startVirtualThread(() -> repeat("Failed to send alerts", ALERT_INTERVAL_MS, alerts::send));
             Thread.startVirtualThread(() ->
-                    repeat("failed to write reports", REPORT_INTERVAL_MS, () -> files.reportAndPrune(Instant.now())));
+                    repeat("Failed to write reports", REPORT_INTERVAL_MS, () -> files.reportAndPrune(Instant.now())));
             Thread.startVirtualThread(() ->
-                    repeat("failed to reload the file, so the probes are unchanged", POLL_INTERVAL_MS, this::reload));
-            repeat("failed to collect results", POLL_INTERVAL_MS, () -> processResults(files));
+                    repeat("Failed to reload the probe file, so the probes are unchanged", POLL_INTERVAL_MS, this::reload));
+            repeat("Failed to collect results", POLL_INTERVAL_MS, () -> processResults(files));
             processResults(files);
         }
     }
@@ -138,7 +132,7 @@ final class ProbeAgent {
 
     private void reload() {
         if (load()) {
-            log("the file has changed; " + scheduler.latest().size() + " probes running");
+            log("Reloaded the probe file; " + scheduler.latest().size() + " probes running");
         }
     }
 
@@ -150,7 +144,7 @@ final class ProbeAgent {
             alerts.add(stateChange);
         });
         if (!results.isEmpty()) {
-            attempt("failed to save results, which are lost", () -> files.append(results));
+            attempt("Failed to save results, which are lost", () -> files.append(results));
         }
     }
 

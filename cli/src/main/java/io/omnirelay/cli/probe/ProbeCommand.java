@@ -116,8 +116,7 @@ public final class ProbeCommand {
             throws IOException {
         AgentFiles files = new AgentFiles(data);
         if (!Files.isDirectory(files.results())) {
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND, data + " has no results", "Name the --data of omnirelay probe run.");
+            throw ProbeErrors.noResults(data);
         }
         Instant now = Instant.now();
         streams.out()
@@ -130,8 +129,7 @@ public final class ProbeCommand {
         try {
             return LocalDate.parse(day);
         } catch (DateTimeParseException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--day: " + day + " is not a valid date", "For example 2026-12-24.");
+            throw ProbeErrors.invalidDay(day);
         }
     }
 }

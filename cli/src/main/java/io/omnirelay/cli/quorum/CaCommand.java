@@ -110,10 +110,7 @@ final class CaCommand {
         CaRotation.Kind kind = Stream.of(CaRotation.Kind.values())
                 .filter(item -> item.toString().equals(name))
                 .findFirst()
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "CA: '" + name + "' is not a CA of the quorum",
-                        "Specify client, workload, member or raft."));
+                .orElseThrow(() -> QuorumErrors.unknownCa(name));
         try (Session session = quorum.session()) {
             new CaRotation(session, layout(), kind, quorum.streams(), clientsReady, force, reason).run();
         }
@@ -121,7 +118,8 @@ final class CaCommand {
     }
 
     @Command(
-            description = "Replaces the CA file of a context with the CAs of the quorum's servers. Any credential may.")
+            description = "Replaces the CA file of a context with the CAs of the quorum's servers."
+                            + " Works with any credential.")
     int fetch() throws IOException {
         try (Session session = quorum.session()) {
             Path file = session.context().ca();

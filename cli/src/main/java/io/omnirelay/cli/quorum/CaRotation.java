@@ -128,10 +128,10 @@ record CaRotation(
                     .noneMatch(item -> item.getIssues() && item.getCertificate().equals(newCa.certificatePem()))) {
                 // Workloads receive the new CA when they renew, so all must renew before the members sign with it.
                 List<String> pendingNames = unrenewedWorkloads("trusted");
-                requireClientsReady(
-                        Kind.MEMBER,
-                        "every client needs the new CA: run omnirelay quorum ca fetch for each context, and omnirelay quorum link for other regions");
-                requireRenewed(pendingNames, "to learn the new CA");
+                if (kind == Kind.MEMBER && !clientsReady) {
+throw QuorumErrors.clientsNeedNewCa(kind);
+}
+                requireRenewed(pendingNames, "to receive the new CA");
             }
             sendStep(Step.STEP_ISSUE, newCa);
             streams.err().println("the members sign with the new CA");
@@ -139,7 +139,7 @@ record CaRotation(
         // Store the new CA among the operator's files.
         keys.saveKey(newCa);
         if (kind == Kind.WORKLOAD) {
-            requireRenewed(unrenewedWorkloads("issuing"), "to get a certificate of the new CA");
+            requireRenewed(unrenewedWorkloads("issuing"), "to get a certificate from the new CA");
         }
         AdminCertificate admin = new AdminCertificate(layout, session.context());
         if (kind == Kind.CLIENT
@@ -151,9 +151,9 @@ record CaRotation(
             var unused = admin.renew();
             streams.err().println("renewed " + session.context().certificate());
         }
-        requireClientsReady(
-                Kind.CLIENT,
-                "certificates of the former CA will stop working: replace all other copies of the administrator's certificate, and run omnirelay quorum link for other regions");
+        if (kind == Kind.CLIENT && !clientsReady) {
+throw QuorumErrors.clientsNeedNewCertificates(kind);
+}
         retire(newCa);
         keys.retireBefore(newCa.certificate());
         QuorumFiles.delete(directory());
@@ -166,9 +166,7 @@ record CaRotation(
             pendingNames = sendStep(Step.STEP_RETIRE, newCa);
         }
         if (!pendingNames.isEmpty()) {
-            throw pausedError(
-                    pendingNames + " still present certificates of the former CA",
-                    "Their logs say why. Then repeat the command.");
+            throw QuorumErrors.membersUseOldCa(kind, pendingNames);
         }
     }
 
@@ -224,22 +222,7 @@ record CaRotation(
 
     private void requireRenewed(List<String> pendingNames, String explanation) {
         if (!force && !pendingNames.isEmpty()) {
-            throw pausedError(
-                    "workloads must renew their certificates " + explanation + " (" + pendingNames.size()
-                            + " left, such as " + pendingNames.getFirst() + ")",
-                    "Repeat the command once they have renewed or expired. With --force it does not wait, and they may have to join again.");
+            throw QuorumErrors.workloadsNotRenewed(kind, explanation, pendingNames);
         }
-    }
-
-    /** Pauses a rotation of the given kind until the operator confirms that the clients are updated. */
-    private void requireClientsReady(Kind applicableKind, String instruction) {
-        if (kind == applicableKind && !clientsReady) {
-            throw pausedError(instruction, "Then repeat the command with --clients-ready.");
-        }
-    }
-
-    private RegistryException pausedError(String explanation, String hint) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED, "the rotation of the " + kind + " CA is paused: " + explanation, hint);
     }
 }

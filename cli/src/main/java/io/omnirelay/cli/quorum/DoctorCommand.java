@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum;
+import io.omnirelay.cli.ops.CommandHint;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -77,8 +78,7 @@ import picocli.CommandLine.Option;
 public final class DoctorCommand implements Callable<Integer> {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
     private static final int EXIT_WARNING = 1;
-    /** Separates the text of a hint from the command that follows it. */
-    private static final String HINT_COMMAND_SEPARATOR = ": omnirelay ";
+    
 
     @Mixin
     GlobalOptions global = new GlobalOptions();
@@ -117,7 +117,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     QuorumFiles.exist(layout) || !new NodeMarks(layout).nodes().isEmpty()
                             ? "no member can be queried without a client.yaml: run this command where you administer"
                                     + " the quorum"
-                            : "there is none in " + layout.directory() + " yet"));
+                            : "no quorum exists in " + layout.directory() + " yet"));
         }
         findings.add(JavaChecks.checkThisCommand());
         LocalChecks localChecks = new LocalChecks(layout, streams.environment());
@@ -163,14 +163,14 @@ public final class DoctorCommand implements Callable<Integer> {
             }
             long readyCount = view.nodes().stream().filter(NodeStatus::ready).count();
             String observation = readyCount + " of " + view.nodes().size() + " members are ready, "
-                    + (view.leader().isEmpty() ? "nobody" : view.leader()) + " leads";
+                    + view.describeLeader();
             findings.add(
                     view.hasMajority()
                             ? Check.MAJORITY.ok("quorum", observation)
                             : LostMembers.of(view)
                                     .lostMajorityWarning()
                                     .orElse(Check.MAJORITY.warning(
-                                            "quorum", observation, "start those that are down")));
+                                            "quorum", observation, "Start the members that are down.")));
             for (NodeStatus nodeStatus : view.nodes()) {
                 if (nodeStatus.error() != null) {
                     findings.add(unresponsiveWarning(nodeStatus.node(), nodeStatus.error()));
@@ -178,8 +178,8 @@ public final class DoctorCommand implements Callable<Integer> {
                     findings.add(Check.MEMBER
                             .warning(
                                     nodeStatus.node(),
-                                    "it answers, but is not ready",
-                                    "wait; its log says what it is waiting for")
+                                    "the member is running, but is not ready to serve",
+                                    "Check its log for the cause. To wait until it is ready, run")
                             .withCommand(quorum.upCommandText(layout)));
                 }
             }
@@ -237,7 +237,7 @@ public final class DoctorCommand implements Callable<Integer> {
                         AddressChecks.checkRegion(ownRegion, members).ifPresent(findings::add));
         List<String> warnings = Regions.warnings(status);
         warnings.forEach(warning -> findings.add(Check.REPLICATION
-                .warning(region, warning, "see all regions")
+                .warning(region, warning, "Check the state of all regions")
                 .withCommand("omnirelay mesh replication status")));
         if (warnings.isEmpty()) {
             findings.add(Check.REPLICATION.ok(region, "all regions answer, and follow the primary"));
@@ -292,20 +292,15 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private static Finding unresponsiveWarning(String node, ErrorDetail error) {
-        String hint = error.getHint();
-        int commandIndex = hint.indexOf(HINT_COMMAND_SEPARATOR);
-        return commandIndex < 0
-                ? Check.MEMBER.warning(node, error.getMessage(), hint)
-                : Check.MEMBER
-                        .warning(node, error.getMessage(), hint.substring(0, commandIndex))
-                        .withCommand(hint.substring(commandIndex + 2));
+        CommandHint hint = CommandHint.parse(error.getHint());
+        return Check.MEMBER.warning(node, error.getMessage(), hint.text()).withCommand(hint.command());
     }
 
     private void checkHttp3(Session session) {
         try (MeshKitClient client = session.clientWithTransport(TransportMode.HTTP3)) {
             for (Endpoint endpoint : client.endpoints()) {
                 if (endpoint.httpsPort() == 0 || !respondingNodes.contains(endpoint.node())) {
-                    findings.add(Check.UDP.unknown(endpoint.node(), "the member does not answer other calls either"));
+                    findings.add(Check.UDP.unknown(endpoint.node(), "the member is unreachable over TCP too, or has no HTTPS port"));
                     continue;
                 }
                 try {
@@ -318,9 +313,10 @@ public final class DoctorCommand implements Callable<Integer> {
                     findings.add(Check.UDP
                             .warning(
                                     endpoint.node(),
-                                    "it answers by TCP, but not by HTTP/3 from here",
-                                    "allow UDP traffic to port " + endpoint.httpsPort()
-                                            + "; if that is not possible, make clients skip HTTP/3")
+                                    "the member is reachable from here over TCP, but not over HTTP/3"
+                                            + " (UDP)",
+                                    "Allow UDP traffic to port " + endpoint.httpsPort()
+                                            + ". If that is not possible, configure clients to use HTTP/2")
                             .withCommand("OMNIRELAY_TRANSPORT=http2"));
                 }
             }
@@ -333,11 +329,11 @@ public final class DoctorCommand implements Callable<Integer> {
         if (context.certificate() != null) {
             findings.addAll(CertificateFiles.checkLeafCertificate(
                     resolver.clientYaml().toString(),
-                    "the certificate of its user",
+                    "the client certificate",
                     context.certificate(),
                     context.tokenFile() == null
-                            ? "ask an administrator for another credential"
-                            : "remove certificate and key from the file: its token is sufficient",
+                            ? "Request a new credential from an administrator."
+                            : "Remove certificate and key from client.yaml; its token is sufficient.",
                     ""));
         }
         boolean hasCaFinding = findings.stream().anyMatch(finding -> finding.check() == Check.AUTHORITY);

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum;
+import io.omnirelay.cli.quorum.process.StopOutcome;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -31,10 +32,6 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class DownCommand implements Callable<Integer> {
 
-    private static final String LOCKED_BY_OTHER_PROCESS =
-            "runs, but its process cannot be seen from here: stop it as the user, or in the"
-                    + " container, that has started it";
-
     @ParentCommand
     QuorumCommand quorum;
 
@@ -58,8 +55,7 @@ final class DownCommand implements Callable<Integer> {
         Layout layout = Layout.of(resolver.directory());
 
         if (!QuorumFiles.exist(layout)) {
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND, "no quorum in " + layout.directory(), "Name its directory with --data.");
+            throw QuorumErrors.noQuorum(layout);
         }
         resolver.noteImplicitSelection(quorum.streams());
         return stop(layout, "");
@@ -75,29 +71,22 @@ final class DownCommand implements Callable<Integer> {
         NodeMarks marks = new NodeMarks(layout);
         String onlyNode = quorum.global().node();
         if (onlyNode != null && !marks.nodes().contains(onlyNode)) {
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND,
-                    "no node " + onlyNode + " in " + layout.directory(),
-                    "One of " + String.join(", ", marks.nodes()) + ".");
+            throw QuorumErrors.nodeNotInDirectory(onlyNode, layout, marks.nodes());
         }
         List<NodeProcess> nodes = marks.nodes().stream()
                 .map(node -> new NodeProcess(layout, node))
                 .filter(node -> onlyNode == null || node.node().equals(onlyNode))
                 .filter(node -> !marks.isRemoved(node.node()) || node.find().isPresent())
                 .toList();
-        // find() returns the node's running process. stop() returns the text to print, which is "does not end" if the
-        // process survived being killed.
-        List<String> outcomes = nodes.parallelStream()
-                .map(node -> node.node() + " "
-                        + node.find()
-                                .map(process -> node.stop(process, Duration.ofSeconds(graceSeconds)))
-                                .orElseGet(() -> node.isDataLocked() ? LOCKED_BY_OTHER_PROCESS : "was not running"))
+        Duration grace = Duration.ofSeconds(graceSeconds);
+        List<StopOutcome> outcomes = nodes.parallelStream()
+                .map(node -> node.find()
+                        .map(process -> node.stop(process, grace))
+                        .orElseGet(() -> node.isDataLocked() ? StopOutcome.PROCESS_NOT_VISIBLE : StopOutcome.NOT_RUNNING))
                 .toList();
-        outcomes.forEach(outcome -> quorum.streams().out().println(prefix + outcome));
-        return outcomes.stream()
-                        .anyMatch(outcome ->
-                                outcome.endsWith("does not end") || outcome.endsWith(LOCKED_BY_OTHER_PROCESS))
-                ? 1
-                : 0;
+        for (int i = 0; i < nodes.size(); i++) {
+            quorum.streams().out().println(outcomes.get(i).describe(prefix + nodes.get(i).node(), grace));
+        }
+        return outcomes.stream().anyMatch(StopOutcome::isStillRunning) ? 1 : 0;
     }
 }

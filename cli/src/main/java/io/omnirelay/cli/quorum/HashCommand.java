@@ -77,13 +77,7 @@ final class HashCommand implements Callable<Integer> {
                 }
             }
             if (hashes.isEmpty()) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "--node: " + quorum.global().node() + " is not a member of the quorum",
-                        "Specify one of "
-                                + session.client().endpoints().stream()
-                                        .map(Endpoint::node)
-                                        .toList() + ".");
+                throw QuorumErrors.nodeOptionNotMember(quorum.global().node(), session.client().endpoints().stream().map(Endpoint::node).toList());
             }
             return show(hashes, format, streams);
         }

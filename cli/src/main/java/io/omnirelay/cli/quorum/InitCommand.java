@@ -63,14 +63,11 @@ final class InitCommand implements Callable<Integer> {
         check(hosts, sharedHosts, basePort);
         Layout layout = quorum.newLayout();
         if (QuorumFiles.exist(layout)) {
-            throw RegistryException.of(
-                    ErrorCode.ALREADY_EXISTS,
-                    layout.directory() + " holds a quorum",
-                    "Name an empty or new directory with --data.");
+            throw QuorumErrors.quorumExists(layout);
         }
         QuorumFiles.checkUsable(layout);
         QuorumFiles.create(layout, NodeSpec.onHosts(Hosts.canonical(hosts), basePort), Hosts.canonical(sharedHosts));
-        quorum.streams().out().println("Made a new quorum of " + hosts.size() + " in " + layout.directory());
+        quorum.streams().out().println("Created a new quorum of " + hosts.size() + " in " + layout.directory());
         quorum.streams().out().println("The administrator's token is in " + layout.adminToken());
         // Remind the operator to keep an off-site copy of the keys.
         quorum.streams().out().println(OffSiteReminder.created(layout));
@@ -79,19 +76,15 @@ final class InitCommand implements Callable<Integer> {
 
     static void check(List<String> hosts, List<String> sharedHosts, int basePort) {
         if (hosts.size() > 7 || hosts.size() % 2 == 0) {
-            throw invalid("--host: " + hosts.size() + " hosts are not a valid quorum size", "Specify 1, 3, 5 or 7.");
+            throw QuorumErrors.invalidHostCount(hosts);
         }
         if (new HashSet<>(Hosts.canonical(hosts)).size() < hosts.size()) {
-            throw invalid("--host: " + hosts + " names a host twice", "Each node needs a host of its own.");
+            throw QuorumErrors.duplicateHost(hosts);
         }
         // Throws if a host name is invalid.
         sharedHosts.forEach(Hosts::canonical);
         if (basePort < 1 || basePort > BASE_PORT_MAX) {
-            throw invalid("--base-port: " + basePort + " is out of range", "Specify 1 to " + BASE_PORT_MAX + ".");
+            throw QuorumErrors.basePortOutOfRange(basePort, BASE_PORT_MAX);
         }
-    }
-
-    private static RegistryException invalid(String message, String hint) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
     }
 }

@@ -50,10 +50,7 @@ final class LinkCommand implements Callable<Integer> {
         ContextResolver resolver = quorum.resolveLocalContext();
         Layout layout = Layout.of(resolver.directory());
         if (!QuorumFiles.exist(layout) || !Files.exists(layout.tls("ca.key"))) {
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND,
-                    "no quorum with its tls/ca.key in " + layout.directory(),
-                    "Name the directory that `quorum init` has made with --data.");
+            throw QuorumErrors.noQuorumWithCaKey(layout);
         }
         resolver.noteImplicitSelection(quorum.streams());
         List<Path> changedFiles = new LinkFiles(layout)

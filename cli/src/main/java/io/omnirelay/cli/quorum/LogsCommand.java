@@ -98,11 +98,7 @@ final class LogsCommand implements Callable<Integer> {
             }
         }
         if (logs.values().stream().noneMatch(Files::exists)) {
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND,
-                    "no node in " + resolver.directory() + " was started by quorum up",
-                    "Name the quorum's directory with --data. A node that runs as a service or in a container logs"
-                            + " there: use journalctl or kubectl logs.");
+            throw QuorumErrors.noLogs(resolver.directory());
         }
         // Prints which quorum is used if the user did not name it explicitly.
         resolver.noteImplicitSelection(quorum.streams());
@@ -119,10 +115,7 @@ final class LogsCommand implements Callable<Integer> {
         List<String> requestedNodes = nodes.isEmpty() && option != null ? List.of(option) : nodes;
         for (String node : requestedNodes) {
             if (logs.keySet().stream().noneMatch(name -> matchesName(name, node))) {
-                throw RegistryException.of(
-                        ErrorCode.NOT_FOUND,
-                        "no node " + node + " on this machine",
-                        "One of " + String.join(", ", logs.keySet()) + ".");
+                throw QuorumErrors.nodeNotLocal(node, logs.keySet());
             }
         }
         logs.keySet()

@@ -87,7 +87,7 @@ final class MemberJoinCommand implements Callable<Integer> {
             if (quorum.global().format() == Format.TABLE) {
                 streams.out()
                         .println(
-                                node + " has its files in " + quorum.newLayout().directory() + " already");
+                                node + " already has its files in " + quorum.newLayout().directory());
                 printNextSteps(streams, files.readNodeSpec());
             }
             return 0;
@@ -134,9 +134,7 @@ final class MemberJoinCommand implements Callable<Integer> {
                 Hosts.canonical(identity.answer().getCertificate().getMember().getHostsList());
         String selectedHost = host == null ? hosts.get(0) : Hosts.canonical(host);
         if (!hosts.contains(selectedHost) && !LOOPBACK.contains(selectedHost)) {
-            throw invalid(
-                    "--host: '" + selectedHost + "' is not in the certificate of " + node,
-                    "Repeat the command with one of " + hosts + "; the certificate is not lost.");
+            throw QuorumErrors.hostNotInCertificate(selectedHost, node, hosts);
         }
         return selectedHost;
     }
@@ -151,14 +149,10 @@ final class MemberJoinCommand implements Callable<Integer> {
 
     private void validateOptions() {
         if (!node.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw invalid("NODE: '" + node + "' is not a valid node id", "Specify 1–63 of A–Z a–z 0–9 . _ -.");
+            throw QuorumErrors.invalidNodeId(node);
         }
         if (basePort < 1 || basePort > BASE_PORT_MAX) {
-            throw invalid("--base-port: " + basePort + " is out of range", "Specify 1 to " + BASE_PORT_MAX + ".");
+            throw QuorumErrors.basePortOutOfRange(basePort, BASE_PORT_MAX);
         }
-    }
-
-    private static RegistryException invalid(String message, String hint) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
     }
 }

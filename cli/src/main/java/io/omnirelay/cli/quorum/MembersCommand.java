@@ -41,7 +41,7 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions("--consistency")
 final class MembersCommand {
     private static final long POLL_MS = 300;
-    private static final String REPEAT_HINT = "Repeat the command. It resumes where it stopped.";
+    
 
     @ParentCommand
     QuorumCommand quorum;
@@ -94,7 +94,8 @@ final class MembersCommand {
     }
 
     @Command(
-            description = "Adds a running node that waits with node.initial-state: join; returns when it votes.",
+            description = "Adds a node that was started with node.initial-state: join, and waits until it is a"
+                            + " voter.",
             footer = {"", "It first catches up without a vote. Its id must not be that of a current or former member."})
     int add(
             @Parameters(paramLabel = "NODE", description = "The new node's id.") String node,
@@ -126,7 +127,7 @@ final class MembersCommand {
                     boolean force,
             @Option(
                             names = {"-y", "--yes"},
-                            description = "Do not ask for confirmation.")
+                            description = "Do not prompt for confirmation.")
                     boolean yes) {
         requireYes(yes, "remove " + node);
         try (Session session = quorum.session()) {
@@ -151,7 +152,7 @@ final class MembersCommand {
                     boolean force,
             @Option(
                             names = {"-y", "--yes"},
-                            description = "Do not ask for confirmation.")
+                            description = "Do not prompt for confirmation.")
                     boolean yes) {
         requireYes(yes, "replace " + replaced);
         try (Session session = quorum.session()) {
@@ -173,10 +174,7 @@ final class MembersCommand {
 
     private static void requireYes(boolean yes, String action) {
         if (!yes) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "not confirmed: " + action,
-                    "A removal is permanent: confirm with --yes.");
+            throw QuorumErrors.removalNotConfirmed(action);
         }
     }
 
@@ -187,8 +185,7 @@ final class MembersCommand {
         } catch (RegistryException e) {
             // The usual hint is about request ids, which a change of members does not need.
             throw e.code() == ErrorCode.LEADERSHIP_LOST
-                    ? new RegistryException(
-                            e.detail().toBuilder().setHint(REPEAT_HINT).build())
+                    ? QuorumErrors.withRepeatHint(e)
                     : e;
         }
     }
@@ -202,7 +199,7 @@ final class MembersCommand {
             if (e.code() != ErrorCode.LEADERSHIP_LOST) {
                 throw e;
             }
-            quorum.streams().note("repeating the request: " + e.detail().getMessage());
+            quorum.streams().note("repeating the request after a leader change: " + e.detail().getMessage());
             pause();
             return session.call(method, request);
         }
@@ -215,10 +212,7 @@ final class MembersCommand {
             pause();
             change = listMembers(session).getChange();
             if (!change.getStartedAt().equals(startResponse.getChange().getStartedAt())) {
-                throw RegistryException.of(
-                        ErrorCode.LEADERSHIP_LOST,
-                        "the leader no longer reports this change of members, so it may be incomplete",
-                        REPEAT_HINT);
+                throw QuorumErrors.memberChangeLost();
             }
         }
         if (change.getPhase().equals("done") && !change.getKind().equals("add")) {
@@ -279,11 +273,7 @@ final class MembersCommand {
             Thread.sleep(POLL_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    "interrupted",
-                    "the change continues in the background: omnirelay quorum members list",
-                    e);
+            throw QuorumErrors.memberChangeInterrupted(e);
         }
     }
 }

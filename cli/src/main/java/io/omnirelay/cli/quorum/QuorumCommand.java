@@ -102,18 +102,15 @@ public final class QuorumCommand {
             return resolver;
         }
         if (resolver.source() == Source.OPTION) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    resolver.clientYaml() + " names a quorum whose nodes are not in " + resolver.directory(),
-                    "Start and stop them on their hosts, or name the directory of a quorum with --data.");
+            throw QuorumErrors.contextIsRemote(resolver);
         }
         ContextResolver lastUsed = ContextResolver.lastUsedOrDefault(streams);
         ContextResolver localContext = isRemote(lastUsed) ? ContextResolver.byDefault(streams) : lastUsed;
         streams.err()
-                .println("note: this is about the quorum in " + localContext.directory()
-                        + ": the nodes of the one that "
+                .println("note: using the local quorum in " + localContext.directory()
+                        + ", because "
                         + (resolver.source() == Source.ENVIRONMENT ? ContextResolver.VARIABLE : "the current context")
-                        + " names are elsewhere");
+                        + " refers to a quorum whose nodes are elsewhere");
         return localContext;
     }
 
@@ -176,17 +173,14 @@ public final class QuorumCommand {
         try {
             state().rememberContext(context);
         } catch (RegistryException e) {
-            streams.err().println("note: " + e.getMessage() + ". Name the quorum: --context " + context);
+            streams.err().println("note: " + e.getMessage() + ". Select this quorum in later commands with --context " + context);
         }
     }
 
     /** Returns the directory of each region, by name. Rejects {@code --node}, which would be ambiguous. */
     Map<String, Layout> regionLayouts(LocalRegions regions) {
         if (global.node() != null) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "--node: each region has its own " + global.node(),
-                    "Name the region, too: --data " + regions.directory().resolve(regions.current()));
+            throw QuorumErrors.nodeNeedsRegion(global.node(), regions);
         }
         return RegionFiles.existingLayouts(regions);
     }

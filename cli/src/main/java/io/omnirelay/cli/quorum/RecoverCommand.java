@@ -139,7 +139,7 @@ final class RecoverCommand implements Callable<Integer> {
                     + " none, or all, which relies on the workload CA's key alone.")
     String lostRenewals = "verified";
 
-    @Option(names = "--strict", description = "Fail if a credential that the source knows might stop working.")
+    @Option(names = "--strict", description = "Fail if a credential in the recovered data might stop working.")
     boolean strict;
 
     @Option(names = "--no-start", description = "Start no node.")
@@ -159,16 +159,13 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
+            description = "Do not prompt for confirmation.")
     boolean yes;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (rejoin && leaveReplication) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "--rejoin cannot be combined with --leave-replication",
-                    "Specify --rejoin, unless all other regions are lost.");
+            throw QuorumErrors.rejoinWithLeaveReplication();
         }
         Installation.ofProcess().requireServer();
         ContextResolver resolver = quorum.resolveLocalContext();
@@ -212,10 +209,7 @@ final class RecoverCommand implements Callable<Integer> {
             case "all" -> RenewalCheck.Accept.ACCEPT_ALL;
             case "none" -> RenewalCheck.Accept.ACCEPT_UNSPECIFIED;
             default ->
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "--lost-renewals: '" + lostRenewals + "' is not a choice",
-                        "Specify verified, none or all.");
+                throw QuorumErrors.invalidLostRenewals(lostRenewals);
         };
     }
 
@@ -235,7 +229,8 @@ final class RecoverCommand implements Callable<Integer> {
         quorum.streams()
                 .out()
                 .println((reportedCas.isEmpty()
-                                ? "No member has answered, so a rotation after the source would go unnoticed."
+                                ? "No member has answered, so the keys could not be checked against CA"
+                                        + " rotations that are newer than the recovery source."
                                 : "The keys match the CAs of the running members.")
                         + "\nThe recovery would succeed. This was a dry run: nothing was changed.");
     }
@@ -244,11 +239,7 @@ final class RecoverCommand implements Callable<Integer> {
     private static ClientContext formerContext(Layout layout) throws IOException {
         for (String file : List.of("ca.pem", "ca.key", "raft-ca.pem", "raft-ca.key")) {
             if (!Files.exists(layout.tls(file))) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        layout.tls(file) + " does not exist",
-                        "Name with --data the directory that quorum init or quorum up has made. Without its CAs, make a"
-                                + " new quorum and use: omnirelay mesh backup restore.");
+                throw QuorumErrors.caFileMissing(layout.tls(file));
             }
         }
         if (Files.exists(layout.clientYaml())) {
@@ -256,10 +247,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
         String clusterId = QuorumAuthority.CLIENTS
                 .quorumId(RecoveredFiles.certificate(layout.tls("ca.pem")))
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "neither client.yaml nor the name of the CA in " + layout.directory() + " gives the cluster id",
-                        "Put a copy of client.yaml there."));
+                .orElseThrow(() -> QuorumErrors.clusterIdUnknown(layout));
         return new ClientContext(
                 "local",
                 clusterId,
@@ -284,8 +272,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private List<Endpoint> planMembers(List<Endpoint> previousEndpoints) {
         if (hosts != null && nodes != null) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--nodes cannot be combined with --host", "Specify one of them.");
+            throw QuorumErrors.nodesWithHost();
         }
         int previousPort = previousEndpoints.isEmpty()
                 ? UpCommand.BASE_PORT_DEFAULT
@@ -366,10 +353,7 @@ final class RecoverCommand implements Callable<Integer> {
                 recoveryBuild.files().warnings(),
                 quorum.streams().out());
         if (strict && !notice.problems().isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "some credentials might stop working. " + String.join(" ", notice.problems()),
-                    "Correct that, or leave out --strict.");
+            throw QuorumErrors.credentialsAtRisk(notice.problems());
         }
     }
 
@@ -449,10 +433,9 @@ final class RecoverCommand implements Callable<Integer> {
             String node = process.node();
             process.find()
                     .ifPresent(
-                            running -> quorum.streams().out().println(node + " " + process.stop(running, STOP_GRACE)));
+                            running -> quorum.streams().out().println(process.stop(running, STOP_GRACE).describe(node, STOP_GRACE)));
             if (process.isDataLocked()) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED, node + " is still running", "Stop it, and repeat the command.");
+                throw QuorumErrors.nodeStillRunning(node);
             }
         }
     }

@@ -58,10 +58,7 @@ record RegionFiles(UpCommand up) {
 
     private LocalRegions requireMatchesOptions(LocalRegions regions) {
         if (!matchesOptions(regions)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    regions.directory() + " was made with " + regions.options(),
-                    "Specify the same regions, or name another directory with --data.");
+            throw QuorumErrors.optionsDifferFromRegions(regions);
         }
         return regions;
     }
@@ -71,11 +68,7 @@ record RegionFiles(UpCommand up) {
                 || names.size() > REGIONS_MAX
                 || Set.copyOf(names).size() < names.size()
                 || !names.stream().allMatch(name -> name.matches(LocalRegions.NAME))) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "--regions: '" + String.join(",", names) + "' is not valid",
-                    "Specify 2 to " + REGIONS_MAX
-                            + " different names of lower-case letters, digits and dashes: eu,us,ap.");
+            throw QuorumErrors.invalidRegions(names, REGIONS_MAX);
         }
         LocalRegions regions = new LocalRegions(
                 layout.directory(),
@@ -84,10 +77,7 @@ record RegionFiles(UpCommand up) {
                 Objects.requireNonNullElse(up.basePort, UpCommand.BASE_PORT_DEFAULT));
         UpCommand.validateSizeAndPort(regions.nodes(), regions.basePort());
         if (QuorumFiles.exist(layout)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    layout.directory() + " holds a single quorum",
-                    "Name an empty or new directory with --data.");
+            throw QuorumErrors.directoryOfSingleQuorum(layout);
         }
         QuorumFiles.checkUsable(layout);
         names.forEach(name -> Ports.checkFree(nodeSpecs(regions, name)));
@@ -109,7 +99,7 @@ record RegionFiles(UpCommand up) {
             if (!QuorumFiles.exist(layout)) {
                 QuorumFiles.checkUsable(layout);
                 QuorumFiles.create(layout, name, nodeSpecs(regions, name), List.of());
-                out.println("Made a new quorum of " + regions.nodes() + " in " + layout.directory());
+                out.println("Created a new quorum of " + regions.nodes() + " in " + layout.directory());
                 out.println(OffSiteReminder.created(layout));
                 out.flush();
             }
@@ -129,10 +119,7 @@ record RegionFiles(UpCommand up) {
         regions.names().forEach(name -> layouts.put(name, Layout.of(regions, name)));
         layouts.values().removeIf(layout -> !QuorumFiles.exist(layout));
         if (layouts.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND,
-                    "no quorum in " + regions.directory(),
-                    "Delete the directory, or name another with --data.");
+            throw QuorumErrors.noRegionQuorums(regions);
         }
         return layouts;
     }

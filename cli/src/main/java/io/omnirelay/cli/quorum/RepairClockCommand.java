@@ -25,7 +25,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "repair-clock",
         description = {
-            "Makes the quorum use the time of its members' system clocks.",
+            "Resets the quorum's time to that of its members' system clocks.",
             "Moves log time back if it is ahead. This machine's clock must agree with the members' clocks."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.

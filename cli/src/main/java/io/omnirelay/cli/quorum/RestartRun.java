@@ -66,7 +66,7 @@ final class RestartRun {
                             onSuccess);
                 }
                 if (localNodeIds.isEmpty()) {
-                    throw remoteMembersError(endpoints);
+                    throw QuorumErrors.membersAreRemote(endpoints);
                 }
                 Installation installation = Installation.ofProcess().requireServer();
                 try (QuorumLock lock = QuorumLock.acquire(layout)) {
@@ -115,17 +115,5 @@ final class RestartRun {
                     .println("The rolling restart stopped early. To resume it, repeat the command with --since "
                             + runStartTime);
         }
-    }
-
-    private static RegistryException remoteMembersError(List<Endpoint> endpoints) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "the members run on hosts of their own: "
-                        + endpoints.stream()
-                                .map(endpoint -> endpoint.node() + " on " + endpoint.host())
-                                .collect(Collectors.joining(", ")),
-                "Specify how to restart each: --exec 'ssh \"$OMNIRELAY_HOST\" sudo systemctl restart"
-                        + " meshkit-registry'. Or do it yourself, the leader last, and continue only when omnirelay"
-                        + " quorum status shows that all are ready.");
     }
 }

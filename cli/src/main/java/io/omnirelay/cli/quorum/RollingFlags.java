@@ -45,11 +45,7 @@ final class RollingFlags {
         try {
             return since == null ? now : Instant.parse(since);
         } catch (DateTimeParseException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "--since: '" + since + "' is not a valid time",
-                    "Specify a time such as 2026-12-18T20:15:30Z.",
-                    e);
+            throw QuorumErrors.invalidSince(since, e);
         }
     }
 }

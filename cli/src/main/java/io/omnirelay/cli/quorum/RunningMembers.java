@@ -51,12 +51,7 @@ final class RunningMembers {
                 .filter(node -> (node.status() != null && !node.isCorrupted()) || failsAuthentication(node))
                 .count();
         if (runningCount > statuses.size() / 2 || statuses.stream().anyMatch(NodeStatus::ready)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the quorum has not lost its majority: " + runningCount + " of " + statuses.size()
-                            + " nodes answer",
-                    "A member without its data recovers by itself, and omnirelay mesh backup restore undoes a bad"
-                            + " change. To replace this quorum anyway, stop its nodes first.");
+            throw QuorumErrors.majorityNotLost(runningCount, statuses.size());
         }
     }
 
@@ -68,12 +63,7 @@ final class RunningMembers {
         for (NodeStatus node : statuses) {
             ErrorDetail error = node.error();
             if (error != null && failsAuthentication(node)) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "the quorum's directory is out of date: " + node.node() + " is running, but "
-                                + Visible.escapeLine(error.getMessage()),
-                        "A CA was rotated, or the administrator's credential has ended. Copy the current directory"
-                                + " off site, and save a backup.");
+                throw QuorumErrors.directoryOutOfDate(node.node(), error);
             }
         }
     }
@@ -107,7 +97,8 @@ final class RunningMembers {
                             new CallSettings(QUERY_TIMEOUT, node.node(), false)));
                 } catch (RegistryException e) {
                     streams.err()
-                            .println("note: " + node.node() + " has not listed its CAs: "
+                            .println("note: " + node.node() + " failed to list its CAs, so the local keys were not compared with"
+                                            + " them: "
                                     + Visible.escapeLine(e.detail().getMessage()));
                 }
             }

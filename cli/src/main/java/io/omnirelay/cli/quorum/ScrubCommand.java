@@ -37,8 +37,8 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "scrub",
-        description = "Makes the members verify the checksums of their files, one member at a time, and waits for the"
-                + " results. A member that finds damage stops serving until its data is replaced.",
+        description = "Verifies the checksums of the members' files, one member at a time, and waits for the"
+                        + " results. A member that finds damage stops serving until its data is replaced.",
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
             "0:No member found damage.",
@@ -90,10 +90,7 @@ final class ScrubCommand implements Callable<Integer> {
         Optional.ofNullable(quorum.global().node()).ifPresent(selectedMembers::add);
         for (String member : selectedMembers) {
             if (!members.contains(member)) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        member + " is not a member of the quorum",
-                        "Specify one of " + members + ".");
+                throw QuorumErrors.notMember(member, members);
             }
         }
         return selectedMembers.isEmpty() ? new LinkedHashSet<>(members) : selectedMembers;
@@ -151,7 +148,7 @@ final class ScrubCommand implements Callable<Integer> {
         // The id is 0 if the member never confirmed the start of the scrub.
         String explanation = scrub.getId() == 0
                 ? "it did not start a scrub; it may be down, or its version may be too old"
-                : "it stopped or restarted during the scrub; its log says whether it found damage";
+                : "it stopped or restarted during the scrub; check its log for corruption errors";
         return scrub.setState(State.FAILED)
                 .setProblem(explanation + " (" + failure.getMessage() + ")")
                 .build();
@@ -179,7 +176,7 @@ final class ScrubCommand implements Callable<Integer> {
         for (Scrub scrub : results) {
             if (scrub.getState() == State.CORRUPTED) {
                 streams.err().println("error: CORRUPTION: " + scrub.getNode() + ": " + scrub.getProblem());
-                streams.err().println("hint: follow its repair with: omnirelay quorum status");
+                streams.err().println("hint: To follow the member's repair, run: omnirelay quorum status");
             } else if (scrub.getState() == State.FAILED) {
                 streams.err().println("error: " + scrub.getNode() + ": " + scrub.getProblem());
             }

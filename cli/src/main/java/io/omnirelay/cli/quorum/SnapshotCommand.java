@@ -14,7 +14,7 @@ import picocli.CommandLine.ParentCommand;
  * {@code omnirelay quorum snapshot}: makes one registry server take a Raft snapshot and purge its log. This is not a
  * backup.
  */
-@Command(name = "snapshot", description = "Makes a node (--node, or else any) take a snapshot and purge its Raft log.")
+@Command(name = "snapshot", description = "Takes a snapshot on a node (--node, or else any), and purges its Raft log.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
 final class SnapshotCommand implements Callable<Integer> {

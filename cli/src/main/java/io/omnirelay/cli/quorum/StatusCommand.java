@@ -28,7 +28,8 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "status",
-        description = "Shows each member of the quorum as it sees itself, also one that client.yaml does not name.",
+        description = "Shows the status that each member reports, including members that client.yaml does not"
+                        + " list.",
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
             "0:The quorum serves, even if some members do not.",
@@ -94,13 +95,7 @@ final class StatusCommand implements Callable<Integer> {
         }
         return new QuorumView(
                 List.of(view.find(node)
-                        .orElseThrow(() -> RegistryException.of(
-                                ErrorCode.INVALID_REQUEST,
-                                "--node: " + node + " is not a member of the quorum",
-                                "Specify one of "
-                                        + view.nodes().stream()
-                                                .map(QuorumView.NodeStatus::node)
-                                                .toList() + "."))),
+                        .orElseThrow(() -> QuorumErrors.nodeOptionNotMember(node, view.nodes().stream().map(QuorumView.NodeStatus::node).toList()))),
                 view.removed());
     }
 }

@@ -108,12 +108,12 @@ final class StatusView {
         configuredEndpoints.stream()
                 .filter(endpoint -> view.removed().contains(endpoint.node()))
                 .forEach(endpoint -> out.println(
-                        clientYaml + " still names " + endpoint.node() + ", which was removed from the quorum"));
+                        clientYaml + " still lists " + endpoint.node() + ", which was removed from the quorum"));
         view.nodes().stream()
                 .filter(nodeStatus -> !nodeStatus.isConfigured())
                 .flatMap(nodeStatus -> view.member(nodeStatus.node()).stream())
                 .map(Addresses::endpointOf)
-                .forEach(endpoint -> out.println(clientYaml + " does not name " + endpoint.node() + " yet: {node: "
+                .forEach(endpoint -> out.println(clientYaml + " does not list " + endpoint.node() + " yet: {node: "
                         + endpoint.node() + ", host: " + endpoint.host() + ", httpsPort: " + endpoint.httpsPort()
                         + ", grpcPort: " + endpoint.grpcPort() + "}"));
     }

@@ -70,7 +70,7 @@ record TopView(TopSample sample, @Nullable TopSample previousSample) {
         List<String> lines = new ArrayList<>();
         QuorumView view = sample.view();
         lines.add((view.ready() ? "serving" : "NOT SERVING") + ", "
-                + (view.leader().isEmpty() ? "nobody leads" : view.leader() + " leads")
+                + view.describeLeader()
                 + ", revision " + sample.revision()
                 + (previousSample == null
                         ? ""
@@ -122,7 +122,7 @@ record TopView(TopSample sample, @Nullable TopSample previousSample) {
         // A suspect lease has missed its TTL and is in its grace period.
         return "leases: " + report.getAlive() + " alive, " + report.getSuspect() + " suspect"
                 + (report.getGuardEngaged()
-                        ? ", " + report.getHeld() + " HELD BY THE GUARD: omnirelay mesh leases status"
+                        ? ", " + report.getHeld() + " HELD BY THE MASS-EXPIRY GUARD: omnirelay mesh leases status"
                         : "");
     }
 

@@ -65,10 +65,7 @@ final class TrainCommand implements Callable<Integer> {
         Installation installation = Installation.ofProcess().requireServer();
         AotCache serverCache = installation
                 .aotCache(Installation.SERVER)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "there is no installation to make a cache for",
-                        "Run it by the launcher script omnirelay."));
+                .orElseThrow(() -> QuorumErrors.installationUnknown());
         AotCache cliCache = installation.aotCache(Installation.COMMAND_LINE).orElseThrow();
         BooleanSupplier canSkipTraining = () -> ifStale && serverCache.isCurrent() && cliCache.isCurrent();
         if (canSkipTraining.getAsBoolean()) {
@@ -81,10 +78,7 @@ final class TrainCommand implements Callable<Integer> {
         try (FileChannel lock = FileChannel.open(cacheDirectory.resolve(".lock"), CREATE, WRITE)) {
             lock.lock();
             if (!serverCache.sources().fingerprint().equals(jarFingerprint)) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "the jars changed while this command waited for another training",
-                        "Run it again.");
+                throw QuorumErrors.jarsChanged();
             }
             if (!canSkipTraining.getAsBoolean()) {
                 train(installation, serverCache, cliCache, cacheDirectory);
@@ -121,7 +115,7 @@ final class TrainCommand implements Callable<Integer> {
         }
         quorum.streams()
                 .out()
-                .println("Made the caches in " + serverCache.file().getParent() + ": "
+                .println("Created the caches in " + serverCache.file().getParent() + ": "
                         + (Files.size(serverCache.file()) + Files.size(cliCache.file()) >> 20) + " MiB");
     }
 
@@ -130,10 +124,7 @@ final class TrainCommand implements Callable<Integer> {
             Files.createDirectories(directory);
             directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "cannot write the caches: " + FileErrors.describe(e),
-                    "Run this as the owner of the installation, or name another directory in OMNIRELAY_AOT_DIR.");
+            throw QuorumErrors.cachesNotWritable(e);
         }
     }
 }

@@ -38,7 +38,7 @@ final class TransferLeadershipCommand implements Callable<Integer> {
                 case JSON -> quorum.streams().out().println(Json.indented(response));
                 case YAML -> quorum.streams().out().print(Json.yamlWithDefaults(response));
                 case TABLE ->
-                    quorum.streams().out().println(response.getLeader() + " leads, term " + response.getTerm());
+                    quorum.streams().out().println(response.getLeader() + " is the leader, term " + response.getTerm());
             }
         }
         return 0;

@@ -60,6 +60,7 @@ import picocli.CommandLine.ParentCommand;
 final class UpCommand implements Callable<Integer> {
     static final int BASE_PORT_DEFAULT = 9440;
     static final int NODES_DEFAULT = 3;
+    private static final int SUGGESTED_BASE_PORT_MAX = 65_000;
 
     @ParentCommand
     QuorumCommand quorum;
@@ -117,15 +118,12 @@ final class UpCommand implements Callable<Integer> {
         if (isNew) {
             create(layout, report.messageStream());
         } else if (chaos) {
-            quorum.streams().err().println("note: --chaos has no effect on an existing quorum; see chaos.enabled");
+            quorum.streams().err().println("note: --chaos has no effect on an existing quorum; set chaos.enabled in each node's"
+                            + " server.yaml instead");
         }
         List<Endpoint> endpoints = ClientContext.load(layout.clientYaml()).endpoints();
         if (!matchesOptions(endpoints)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the quorum in " + layout.directory() + " has " + endpoints.size() + " nodes from port "
-                            + endpoints.get(0).httpsPort(),
-                    "Leave --nodes and --base-port out, or name another directory with --data.");
+            throw QuorumErrors.optionsDifferFromQuorum(layout, endpoints);
         }
         List<LocalNode> localNodes = LocalNode.requireLocal(layout, endpoints);
         quorum.global().useContext(layout.clientYaml().toString());
@@ -178,11 +176,7 @@ final class UpCommand implements Callable<Integer> {
         validateSizeAndPort(count, firstPort);
         List<String> existingNodes = new NodeMarks(layout).nodes();
         if (!existingNodes.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    layout.directory() + " holds a member that joined a quorum: " + existingNodes.get(0),
-                    "Start it with its service, or: omnirelay server run --config "
-                            + layout.config(existingNodes.get(0)));
+            throw QuorumErrors.directoryOfJoinedMember(layout, existingNodes.getFirst());
         }
         QuorumFiles.checkUsable(layout);
         List<NodeSpec> specs = NodeSpec.onLoopback(count, firstPort);
@@ -196,7 +190,7 @@ final class UpCommand implements Callable<Integer> {
                         StandardOpenOption.APPEND);
             }
         }
-        out.println("Made a new quorum of " + count + " in " + layout.directory());
+        out.println("Created a new quorum of " + count + " in " + layout.directory());
         out.println("Administrator's token, shown once (kept in " + layout.adminToken() + "): " + token);
         out.println(OffSiteReminder.created(layout));
         out.flush();
@@ -209,14 +203,10 @@ final class UpCommand implements Callable<Integer> {
 
     static void validateSizeAndPort(int count, int firstPort) {
         if (count != 1 && count != 3 && count != 5 && count != 7) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "--nodes: " + count + " is not a valid quorum size",
-                    "Specify 1, 3, 5 or 7.");
+            throw QuorumErrors.invalidNodeCount(count);
         }
         if (firstPort < 1) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--base-port: " + firstPort + " is out of range", "Specify 1 to 65000.");
+            throw QuorumErrors.basePortOutOfRange(firstPort, SUGGESTED_BASE_PORT_MAX);
         }
     }
 

@@ -54,15 +54,12 @@ record UpReport(Layout layout, String upCommandLine, boolean isNew, Format forma
         LostMembers lostMembers = LostMembers.of(result.view());
         Optional<Finding> lostMajority = lostMembers.lostMajorityWarning();
         if (lostMajority.isPresent()) {
-            return print(RegistryException.detail(
-                            ErrorCode.NO_QUORUM, lostMajority.get().observation(), lostMembers.hint())
-                    .setApplied(ErrorDetail.Applied.APPLIED_NO)
-                    .build());
+            return print(QuorumErrors.majorityLost(lostMajority.get(), lostMembers));
         }
         unresponsiveRemoteNodes(result)
                 .forEach(node -> messageStream()
                         .println(node + " does not answer, and its files are not in " + layout.directory()
-                                + ": start it where they are."));
+                                + ". Start it on its own host."));
         if (outcome.isComplete()) {
             printReady(result);
             return 0;
@@ -140,11 +137,7 @@ record UpReport(Layout layout, String upCommandLine, boolean isNew, Format forma
                     ? Ports.IN_USE
                     : ErrorCode.INTERNAL.name();
         }
-        // INTERNAL is a placeholder that setCode() replaces, because some of these codes are not ErrorCode values.
-        return RegistryException.detail(ErrorCode.INTERNAL, message, hint(outcome, failedNodes))
-                .setCode(code)
-                .setApplied(ErrorDetail.Applied.APPLIED_NO)
-                .build();
+        return QuorumErrors.startIncomplete(code, message, hint(outcome, failedNodes));
     }
 
     /** Returns a hint that says which nodes still run, and which command to try next. */
@@ -164,7 +157,7 @@ record UpReport(Layout layout, String upCommandLine, boolean isNew, Format forma
                     + " members are up.";
         }
         if (!failedNodes.isEmpty()) {
-            return summary + " After fixing the cause: " + upCommandLine;
+            return summary + " After fixing the cause, run: " + upCommandLine;
         }
         return outcome.nodes(node -> node.state() == State.NOT_BEGUN).isEmpty()
                 ? summary + " Check the progress: omnirelay quorum status"

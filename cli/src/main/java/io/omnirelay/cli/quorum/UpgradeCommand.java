@@ -63,13 +63,10 @@ final class UpgradeCommand implements Callable<Integer> {
                     boolean dryRun,
             @Option(
                             names = {"-y", "--yes"},
-                            description = "Do not ask for confirmation.")
+                            description = "Do not prompt for confirmation.")
                     boolean yes) {
         if (!yes && !dryRun) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "not confirmed: finalize the upgrade",
-                    "No member can go back to an older version afterwards: confirm with --yes, or try --dry-run.");
+            throw QuorumErrors.finalizeNotConfirmed();
         }
         try (Session session = quorum.session()) {
             FinalizeUpgradeResponse response = session.call(

@@ -25,11 +25,12 @@ import java.util.Properties;
 record Mail(MailTarget target, Path configFile) implements Receiver {
     Mail {
         if (!target.getServer().matches("\\S+:[0-9]{1,5}") || target.getToCount() == 0) {
-            throw new IllegalArgumentException("mail needs server as host:port, from and to");
+            throw new IllegalArgumentException("mail: the fields server (as host:port), from and to are required");
         }
         if (target.getUser().isEmpty() != target.getPasswordFile().isEmpty()
                 || (target.getPlaintext() && !target.getUser().isEmpty())) {
-            throw new IllegalArgumentException("mail: user and passwordFile go together, and not with plaintext");
+            throw new IllegalArgumentException("mail: user and passwordFile must be set together, and cannot be combined with"
+                            + " plaintext");
         }
         // Parses the addresses only to validate them.
         parseAddress(target.getFrom());

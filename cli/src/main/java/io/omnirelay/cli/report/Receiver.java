@@ -44,7 +44,7 @@ public interface Receiver {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     file + ": notify." + e.getMessage(),
-                    "docs/operations/probes.md has an example.");
+                    "For an example, see docs/operations/probes.md");
         }
     }
 }

@@ -39,7 +39,7 @@ record Webhook(String url) implements Receiver {
             int status = client.send(request, HttpResponse.BodyHandlers.ofInputStream())
                     .statusCode();
             if (status / 100 != 2) {
-                throw new IOException("status " + status);
+                throw new IOException("HTTP status " + status);
             }
         } finally {
             client.shutdownNow();

@@ -76,8 +76,8 @@ public final class ServerCommand {
 
     @Command(
             description = {
-                "Makes the nodes (or --node) reload their configuration files now. A node whose file is invalid keeps"
-                        + " its settings, and reports why."
+                "Reloads the configuration files of the nodes (or --node) now."
+                        + " A node whose file is invalid keeps its settings, and reports why."
             })
     int reload() {
         return new EveryNode(global, streams)

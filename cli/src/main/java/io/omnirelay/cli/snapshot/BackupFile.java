@@ -72,7 +72,7 @@ public final class BackupFile {
         try {
             return new BackupFile(path, name, new BackupReader(path, name).readPreamble(), Files.size(path));
         } catch (IOException e) {
-            throw BackupReader.unreadable(name, e);
+            throw BackupErrors.unreadable(name, e);
         }
     }
 

@@ -69,10 +69,7 @@ public final class BackupFolder implements AutoCloseable {
             BackupFolder folder = scanDirectory(path);
             if (folder.histories.isEmpty()) {
                 throw folder.isEmpty()
-                        ? RegistryException.of(
-                                ErrorCode.INVALID_REQUEST,
-                                "there are no backups in " + path,
-                                "Create one: omnirelay mesh backup save " + path)
+                        ? BackupErrors.noBackups(path)
                         : folder.readErrors.getFirst();
             }
             return folder;
@@ -83,7 +80,7 @@ public final class BackupFolder implements AutoCloseable {
         try (InputStream in = Files.newInputStream(path)) {
             return spoolToTemporaryFile(path.toString(), in);
         } catch (IOException e) {
-            throw BackupReader.unreadable(path.toString(), e);
+            throw BackupErrors.unreadable(path.toString(), e);
         }
     }
 
@@ -96,7 +93,7 @@ public final class BackupFolder implements AutoCloseable {
             temporaryCopy.keep();
             return folder;
         } catch (IOException e) {
-            throw BackupReader.unreadable(name, e);
+            throw BackupErrors.unreadable(name, e);
         }
     }
 
@@ -127,7 +124,7 @@ public final class BackupFolder implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw BackupReader.unreadable(directory.toString(), e);
+            throw BackupErrors.unreadable(directory.toString(), e);
         }
         return new BackupFolder(files, readErrors, true, null);
     }

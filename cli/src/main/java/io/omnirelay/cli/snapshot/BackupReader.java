@@ -90,7 +90,7 @@ final class BackupReader {
                         // Revisions must be consecutive, except that the entry of an earlier restore may skip ahead.
                         boolean isRestoreJump = entry.getRevision() > revision && BackupFile.replacesRecords(entry);
                         if (entry.getRevision() != revision + 1 && !isRestoreJump) {
-                            throw damaged(name, "revision " + (revision + 1) + " is missing in its history");
+                            throw BackupErrors.damaged(name, "revision " + (revision + 1) + " is missing from its audit history");
                         }
                         revision = entry.getRevision();
                         reader.entry(entry);
@@ -102,14 +102,14 @@ final class BackupReader {
                                     checksumBeforePart, end.getSha256().toByteArray())
                             || end.getRecords() != recordCount
                             || revision != header.getRevision()) {
-                        throw damaged(name, "its content does not match its checksum");
+                        throw BackupErrors.damaged(name, "its content does not match its checksum");
                     }
                     if (in.read() >= 0) {
-                        throw damaged(name, "it has unexpected data after its end");
+                        throw BackupErrors.damaged(name, "it has unexpected data after its end");
                     }
                     return end;
                 }
-                case HEADER, PART_NOT_SET -> throw damaged(name, "it contains an unexpected part");
+                case HEADER, PART_NOT_SET -> throw BackupErrors.damaged(name, "it contains an unexpected part");
             }
         }
     }
@@ -126,16 +126,16 @@ final class BackupReader {
                     new DigestInputStream(new GZIPInputStream(fileStream, 1 << 16), Sha256.newDigest())) {
                 BackupPart firstPart = BackupParts.next(in);
                 if (firstPart == null || !firstPart.hasHeader()) {
-                    throw damaged(name, "it has no header");
+                    throw BackupErrors.damaged(name, "it has no header");
                 }
                 return parser.read(new Preamble(format, firstPart.getHeader()), in);
             }
         } catch (EOFException e) {
-            throw damaged(name, "it ends too early");
+            throw BackupErrors.damaged(name, "the file is truncated");
         } catch (ZipException | InvalidProtocolBufferException e) {
-            throw damaged(name, "its content cannot be read");
+            throw BackupErrors.damaged(name, "its content cannot be read");
         } catch (IOException e) {
-            throw unreadable(name, e);
+            throw BackupErrors.unreadable(name, e);
         }
     }
 
@@ -150,29 +150,12 @@ final class BackupReader {
     private int parseFormatVersion(String line) {
         Matcher matcher = MAGIC_LINE.matcher(line);
         if (!matcher.matches()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    name + " is not a backup",
-                    "To create a backup, use omnirelay mesh backup save. To load a file of records, use omnirelay"
-                            + " mesh import.");
+            throw BackupErrors.notBackup(name);
         }
         int format = Integer.parseInt(matcher.group(1));
         if (format < 1 || format > FORMAT) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    name + " has format " + format + ", and this version reads formats 1 and " + FORMAT,
-                    "Use the version of omnirelay that created it, or a later one.");
+            throw BackupErrors.unsupportedFormat(name, format, FORMAT);
         }
         return format;
-    }
-
-    static RegistryException damaged(String name, String reason) {
-        return RegistryException.of(
-                ErrorCode.CORRUPTION, name + " is damaged: " + reason, "Use another copy of it, or another backup.");
-    }
-
-    static RegistryException unreadable(String name, IOException e) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "cannot read " + name + ": " + FileErrors.reason(e), "", e);
     }
 }

@@ -121,11 +121,7 @@ public final class RestorePoint {
         if (!reportedDigest.isEmpty()
                 && file.header().getCounters().getRevision() == revision
                 && !digest().matches(reportedDigest)) {
-            throw RegistryException.of(
-                    ErrorCode.CORRUPTION,
-                    "the records of " + file.name() + " do not match the content hash that the registry reported at"
-                            + " revision " + revision,
-                    "Save with a credential that may read all records, and with the nodes' version of omnirelay.");
+            throw BackupErrors.contentHashMismatch(file, revision);
         }
     }
 

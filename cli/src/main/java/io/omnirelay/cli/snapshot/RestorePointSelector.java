@@ -38,11 +38,7 @@ public final class RestorePointSelector {
                 .sorted(Comparator.comparing(history -> !history.clusterId().equals(clusterId)))
                 .toList();
         if (histories.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "the backups have no history " + historyId,
-                    "Choose one of: "
-                            + folder.histories().stream().map(SavedHistory::id).collect(Collectors.joining(", ")));
+            throw BackupErrors.unknownHistory(historyId, folder);
         }
         folder.readErrors()
                 .forEach(problem -> notes.accept("warning: " + problem.detail().getMessage()));
@@ -52,7 +48,7 @@ public final class RestorePointSelector {
     public static String describeProblem(BackupFile file) {
         return file.damage()
                 .map(damage -> damage.detail().getMessage())
-                .orElse(file.name() + " cannot be restored: a backup that it continues is missing or damaged");
+                .orElse(file.name() + " cannot be restored: an earlier backup that it depends on is missing or damaged");
     }
 
     /** Returns the newest restorable revision of the preferred history. It never falls back to another history. */
@@ -60,20 +56,14 @@ public final class RestorePointSelector {
         SavedHistory history = histories.getFirst();
         Optional<BackupFile> newest = history.newestRestorable();
         if (newest.isEmpty()) {
-            throw RegistryException.of(
-                    history.newest().isIntact() ? ErrorCode.INVALID_REQUEST : ErrorCode.CORRUPTION,
-                    describeProblem(history.newest()),
-                    folder.isDirectory()
-                            ? "The backups hold " + folder.describeRestorable()
-                                    + (histories.size() > 1 ? ". Choose with --history." : ".")
-                            : "Specify the directory that contains it together with the earlier backups.");
+            throw BackupErrors.notRestorable(history, folder, histories.size());
         }
         List<BackupFile> files = history.files();
         files.subList(files.indexOf(newest.get()) + 1, files.size())
                 .forEach(skippedFile ->
                         notes.accept("warning: " + describeProblem(skippedFile) + "; an earlier backup is used"));
         if (histories.size() > 1) {
-            notes.accept("note: this is history " + history.id() + ", one of " + histories.size()
+            notes.accept("note: using backup history " + history.id() + ", one of " + histories.size()
                     + " in the directory; omnirelay mesh backup list shows them, and --history chooses another");
         }
         return history.restorePoint(newest.get(), newest.get().revision()).orElseThrow();
@@ -89,18 +79,11 @@ public final class RestorePointSelector {
                 .flatMap(history -> history.restorePoint(revision).stream())
                 .toList();
         if (points.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "the backups do not hold revision " + revision,
-                    "They hold " + folder.describeRestorable() + ".");
+            throw BackupErrors.revisionNotSaved(revision, folder);
         }
         RestorePoint firstPoint = points.getFirst();
         if (points.stream().skip(1).anyMatch(other -> !other.digest().matches(firstPoint.digest()))) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "revision " + revision + " is different in the histories "
-                            + points.stream().map(point -> point.history().id()).collect(Collectors.joining(", ")),
-                    "Choose one with --history; omnirelay mesh backup list shows their times.");
+            throw BackupErrors.ambiguousRevision(revision, points);
         }
         return firstPoint;
     }
@@ -128,10 +111,7 @@ public final class RestorePointSelector {
                 return point.get();
             }
         }
-        throw RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "the backups begin after " + Names.format(time) + ", or have a gap there",
-                "omnirelay mesh backup list shows their times. They hold " + folder.describeRestorable() + ".");
+        throw BackupErrors.timeNotCovered(time, folder);
     }
 
     private record Candidate(SavedHistory history, BackupFile file) {

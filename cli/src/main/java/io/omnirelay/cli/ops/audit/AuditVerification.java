@@ -161,13 +161,7 @@ public final class AuditVerification {
         if (lastLink != null) {
             ByteString computedHash = AuditChain.hash(lastLink.hash(), entry);
             if (!computedHash.equals(entry.getHash())) {
-                throw RegistryException.of(
-                        ErrorCode.CORRUPTION,
-                        "audit entry " + entry.getRevision() + " does not follow the one before: it has the hash "
-                                + new Link(entry.getRevision(), entry.getHash()).hex() + ", but its content hashes to "
-                                + new Link(entry.getRevision(), computedHash).hex(),
-                        "This entry or an earlier one was modified. Verify with a client of the same version as the"
-                                + " nodes; an older one may not know all fields.");
+                throw AuditErrors.brokenChain(new Link(entry.getRevision(), entry.getHash()), new Link(entry.getRevision(), computedHash));
             }
         }
         Link position = new Link(entry.getRevision(), entry.getHash());
@@ -182,11 +176,7 @@ public final class AuditVerification {
             if (nodeHash.failure() == null
                     && nodeHash.revision() == position.revision()
                     && !nodeHash.hash().equals(position.hex())) {
-                throw RegistryException.of(
-                        ErrorCode.CORRUPTION,
-                        nodeHash.node() + " says that the chain's hash at revision " + position.revision() + " is "
-                                + nodeHash.hash() + ", but the audit history gives " + position.hex(),
-                        "Compare the nodes: omnirelay quorum hash.");
+                throw AuditErrors.nodeHashDiffers(nodeHash, position);
             }
         }
     }

@@ -149,18 +149,7 @@ public final class AuditWalk {
                 return;
             }
         }
-        throw missingEntryError(first, revisionBeforeOldest(count) + 1);
-    }
-
-    private static RegistryException missingEntryError(long revision, long oldest) {
-        return oldest > revision
-                ? RegistryException.of(
-                        ErrorCode.COMPACTED,
-                        "audit entry " + revision + " is no longer kept",
-                        "The oldest kept is " + oldest + ".")
-                : RegistryException.of(
-                        ErrorCode.CORRUPTION,
-                        "the audit history has no entry of revision " + revision,
-                        "Compare the nodes: omnirelay quorum hash.");
+        long oldest = revisionBeforeOldest(count) + 1;
+        throw oldest > first ? AuditErrors.entryCompacted(first, oldest) : AuditErrors.entryMissing(first);
     }
 }

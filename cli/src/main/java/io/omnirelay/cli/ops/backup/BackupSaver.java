@@ -146,8 +146,8 @@ public final class BackupSaver {
         }
         if (!folder.histories().isEmpty()) {
             streams.err()
-                    .println("note: the registry's audit history does not continue any backup in the directory, so this"
-                            + " full backup starts a new history");
+                    .println("note: the registry's audit history does not match any backup in the"
+                                    + " directory, so this full backup starts a new history");
         }
         return writeFull(pendingFile, name, Start.ofNewHistory(folder.lastSequence()));
     }

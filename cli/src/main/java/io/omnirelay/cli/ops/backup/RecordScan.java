@@ -114,10 +114,10 @@ public record RecordScan(Session session, @Nullable String node) {
                     : RegistryException.of(
                             ErrorCode.DEADLINE_EXCEEDED,
                             "the registry has sent nothing for " + IDLE_TIMEOUT.toSeconds() + " s",
-                            "Check the quorum: omnirelay quorum status.");
+                            "To check the quorum, run: omnirelay quorum status");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted", "", e);
+            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted while reading the records", "", e);
         }
     }
 }

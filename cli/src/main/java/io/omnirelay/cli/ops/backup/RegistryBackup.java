@@ -234,7 +234,7 @@ final class RegistryBackup {
                 if (e.code() != ErrorCode.FORBIDDEN) {
                     throw e;
                 }
-                warnTokenHashesOmitted("that needs mesh.admin");
+                warnTokenHashesOmitted("reading them needs mesh.admin");
                 return;
             }
             if (!page.getRenewalKey().isEmpty()) {

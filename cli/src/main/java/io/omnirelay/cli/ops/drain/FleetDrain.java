@@ -85,10 +85,7 @@ public final class FleetDrain {
     public List<String> select(String selector) {
         List<Peer> selectedPeers = FleetSelector.parse(selector).peers(session);
         if (selectedPeers.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND,
-                    "no peer matches " + selector,
-                    "To list the peers: omnirelay mesh peers list -o wide");
+            throw DrainErrors.noPeerMatches(selector);
         }
         return plan.isRolling() ? pendingIds(selectedPeers) : registeredIds(selectedPeers);
     }
@@ -179,10 +176,7 @@ public final class FleetDrain {
         }
         // The peer is draining, but a quorum with an unfinished upgrade will not move its shards.
         if (PeerDrain.needsManualHandover(response.getPeer())) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "until its upgrade is finalized, this quorum does not move the shards of " + peer,
-                    "Finalize it first: omnirelay quorum upgrade finalize");
+            throw DrainErrors.upgradeNotFinalized(peer);
         }
     }
 
@@ -207,8 +201,7 @@ public final class FleetDrain {
             streams.err().print("Press Enter when " + String.join(", ", batch) + " may serve again: ");
             streams.err().flush();
             if (new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine() == null) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST, "input ended without a confirmation", "The peers stay drained.");
+                throw DrainErrors.notConfirmed();
             }
             return Map.of();
         } catch (IOException e) {
@@ -231,13 +224,7 @@ public final class FleetDrain {
             }
         }
         if (!failures.isEmpty() && !poller.isStopped()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the command failed for "
-                            + failures.entrySet().stream()
-                                    .map(failure -> failure.getKey() + " (" + failure.getValue() + ")")
-                                    .collect(Collectors.joining(", ")),
-                    "They stay drained, and no other peers were changed.");
+            throw DrainErrors.commandFailed(failures);
         }
     }
 

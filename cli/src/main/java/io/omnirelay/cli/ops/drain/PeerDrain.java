@@ -226,11 +226,7 @@ public final class PeerDrain {
     private void requireDrained(String id) {
         Peer peer = get(id);
         if (peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "peer " + id + " was returned to service by "
-                            + peer.getMeta().getUpdatedBy() + " before it was drained",
-                    "Check with them, then drain the peer again.");
+            throw DrainErrors.resumedDuringDrain(peer);
         }
     }
 }

@@ -214,7 +214,7 @@ public final class Importer {
         String fields = differences.stream().map(Difference::field).collect(Collectors.joining(", "));
         return RegistryException.detail(
                         ErrorCode.ALREADY_EXISTS,
-                        "it exists, and differs in " + fields,
+                        "the record already exists, and differs in " + fields,
                         "Use --upsert to update it from the file, or --skip-existing to keep it.")
                 .build();
     }

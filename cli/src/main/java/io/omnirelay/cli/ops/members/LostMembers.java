@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.members;
+import io.omnirelay.cli.ops.CommandHint;
 
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.doctor.Check;
@@ -41,15 +42,15 @@ public record LostMembers(List<String> nodes, boolean isMajorityLost) {
     /** Returns advice on what the operator should do about these members. */
     public String hint() {
         return isMajorityLost
-                ? REBUILD_HINT + ": " + RECOVER_COMMAND
-                : "A member that has lost its data rejoins by itself while a majority of the members is serving."
-                        + " Its log says what it is waiting for.";
+                ? new CommandHint(REBUILD_HINT, RECOVER_COMMAND).onOneLine()
+                : "A member that has lost its data rejoins automatically while a majority of the members"
+                        + " is serving. Check its log for progress.";
     }
 
     /** Returns a warning if the quorum has to be rebuilt. */
     public Optional<Finding> lostMajorityWarning() {
         String observation = String.join(", ", nodes) + (nodes.size() == 1 ? " has lost its" : " have lost their")
-                + " data, and the other members are no majority";
+                + " data, and the remaining members do not form a majority";
         return isMajorityLost
                 ? Optional.of(Check.MAJORITY
                         .warning("quorum", observation, REBUILD_HINT)

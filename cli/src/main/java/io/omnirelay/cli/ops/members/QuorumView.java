@@ -204,6 +204,10 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
                 .orElse("");
     }
 
+    public String describeLeader() {
+        return leader().isEmpty() ? "no leader" : leader() + " is the leader";
+    }
+
     private static long term(NodeStatus nodeStatus) {
         return nodeStatus.status() == null ? -1 : nodeStatus.status().getTerm();
     }

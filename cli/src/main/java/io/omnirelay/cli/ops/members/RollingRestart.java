@@ -101,10 +101,7 @@ public final class RollingRestart {
                 current -> current.requireAccess().members().isEmpty()
                         ? Optional.of("no member answers yet")
                         : Optional.empty(),
-                unmetCondition -> RegistryException.of(
-                        ErrorCode.NO_QUORUM,
-                        "no member answers",
-                        "Start them: omnirelay quorum up, or their services."));
+                unmetCondition -> RestartErrors.noMemberAnswers());
         Set<String> remainingNodes = nodesToRestart(view, onlyNode, skipStartedSince);
         Set<String> remoteNodes = new TreeSet<>(onlyNode == null ? remainingNodes : Set.of());
         remoteNodes.removeIf(restarter::canRestart);
@@ -115,7 +112,7 @@ public final class RollingRestart {
                 view = await(
                         othersTimeout,
                         current -> whyOthersNotServing(current, node),
-                        unmetCondition -> notRestartedError(node, unmetCondition));
+                        unmetCondition -> RestartErrors.notRestarted(node, unmetCondition));
                 view = transferLeadership(view, node, othersTimeout, log);
             }
             if (stopped) {
@@ -127,9 +124,7 @@ public final class RollingRestart {
             view = await(
                     timeout,
                     current -> whyNotBack(current, node, startNanos),
-                    unmetCondition -> notReadyError(
-                            node + " was restarted, but " + unmetCondition,
-                            "Check its progress: omnirelay quorum status"));
+                    unmetCondition -> RestartErrors.notServingAfterRestart(node, unmetCondition));
             if (stopped) {
                 break;
             }
@@ -146,10 +141,7 @@ public final class RollingRestart {
                 view.members().stream().map(QuorumMember::getNode).collect(Collectors.toCollection(TreeSet::new));
         if (onlyNode != null) {
             if (!members.contains(onlyNode)) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "--node: " + onlyNode + " is not a member of the quorum",
-                        "Specify one of " + String.join(", ", members) + ".");
+                throw RestartErrors.notMember(onlyNode, members);
             }
             members.retainAll(Set.of(onlyNode));
         }
@@ -171,10 +163,7 @@ public final class RollingRestart {
 
     private static QuorumMember member(QuorumView view, String node) {
         return view.member(node)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        node + " was removed from the quorum in the meantime",
-                        "To list the remaining members: omnirelay quorum members list"));
+                .orElseThrow(() -> RestartErrors.memberRemoved(node));
     }
 
     private static boolean isResponding(QuorumView view, String node) {
@@ -232,7 +221,7 @@ public final class RollingRestart {
         QuorumView viewAfterTransfer = await(
                 timeout,
                 current -> attemptLeadershipTransfer(current, node),
-                unmetCondition -> notRestartedError(node, unmetCondition));
+                unmetCondition -> RestartErrors.notRestarted(node, unmetCondition));
         if (!stopped) {
             log.accept(node + " transferred leadership to " + viewAfterTransfer.leader());
         }
@@ -285,28 +274,12 @@ public final class RollingRestart {
         }
     }
 
-    private static RegistryException notRestartedError(String node, String reason) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                node + " was not restarted: " + reason,
-                "All other members must be serving first. For advice, run omnirelay quorum status.");
-    }
-
-    /** Returns the error for a member that was stopped and has not come back. */
-    public static RegistryException notReadyError(String message, String hint) {
-        return new RegistryException(RegistryException.detail(ErrorCode.INTERNAL, message, hint)
-                .setCode("NOT_READY")
-                // Clear the flag that says whether a mutation was applied, because no mutation is involved.
-                .clearApplied()
-                .build());
-    }
-
     private static void pause() {
         try {
             Thread.sleep(PAUSE_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted", "", e);
+            throw RestartErrors.interrupted(e);
         }
     }
 }

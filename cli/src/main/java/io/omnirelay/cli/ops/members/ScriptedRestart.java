@@ -30,10 +30,7 @@ public final class ScriptedRestart implements RollingRestart.Restarter {
         try {
             String failure = script.run(Map.of(node, variables)).get(node);
             if (failure != null) {
-                throw RollingRestart.notReadyError(
-                        "the command failed for " + node + ": " + failure,
-                        "No other members were restarted. Check whether " + node
-                                + " is running: omnirelay quorum status");
+                throw RestartErrors.commandFailed(node, failure);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

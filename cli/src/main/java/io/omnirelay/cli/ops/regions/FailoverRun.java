@@ -121,18 +121,10 @@ public final class FailoverRun {
             return hasEnded() ? Optional.empty() : Optional.of(new Poller.UnmetCondition(text, text));
         });
         if (!hasEnded()) {
-            throw RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    "the outcome of the failover to " + request.getRegion() + " is not known yet",
-                    "The failover continues without this command. See `omnirelay mesh replication status`, or repeat"
-                            + " the command to wait again.");
+            throw RegionErrors.failoverOutcomeUnknown(request);
         }
         if (failover().getStep() == FailoverStep.FAILOVER_STEP_ABORTED) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "aborted: " + failover().getTo() + " did not catch up in time; "
-                            + failover().getFrom() + " stays the primary",
-                    "Nothing was lost. See `omnirelay mesh replication status`, or allow more time with --pause-max.");
+            throw RegionErrors.failoverAborted(failover());
         }
         return latestResponse.build();
     }
@@ -175,10 +167,7 @@ public final class FailoverRun {
                     && Regions.currentEpoch(reportedState).getEpoch()
                             > Regions.currentEpoch(latestResponse.getReplication())
                                     .getEpoch()) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "another failover has happened since: " + ReplicationTexts.summary(reportedState),
-                        "See both: omnirelay mesh audit list --kind replication");
+                throw RegionErrors.failoverSuperseded(reportedState);
             }
             return;
         }

@@ -100,33 +100,21 @@ public final class RegionJoining {
         if (followerState.getRegion().isEmpty()) {
             return;
         }
-        String message = "that quorum is already the region " + followerState.getRegion();
+        
         if (!followerState
                 .getReplication()
                 .getId()
                 .equals(primaryState.getReplication().getId())) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    message + " of another replication, whose primary is "
-                            + Regions.currentEpoch(followerState.getReplication())
-                                    .getRegion(),
-                    "A quorum can take part in only one replication, so that there are no loops. First run, with its"
-                            + " context: omnirelay mesh replication leave");
+            throw RegionErrors.inAnotherReplication(followerState);
         }
         if (!followerState.getRegion().equals(name)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    message,
-                    "Specify the client.yaml of " + name + " with --from-context.");
+            throw RegionErrors.addedUnderAnotherName(name, followerState);
         }
     }
 
     private static Region buildRegion(String name, RegionState regionState, Session session) {
         if (regionState.getPrincipal().isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the quorum of " + name + " has no certificate to call other regions with",
-                    "Create one with `omnirelay quorum link`, or set replication.certificate; then restart its nodes.");
+            throw RegionErrors.noReplicationCertificate(name);
         }
         Region.Builder region = Region.newBuilder()
                 .setName(name)
@@ -187,12 +175,7 @@ public final class RegionJoining {
             String from, String to, String problem, Duration unreachableTimeout) {
         String text = from + " cannot reach " + to + ": " + problem;
         if (System.nanoTime() - lastContactNanos > unreachableTimeout.toNanos()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    text,
-                    "The region was added and keeps retrying. Each quorum must trust the other (omnirelay quorum link"
-                            + " --trust), and reach it at the addresses in its client.yaml. Fix that, then repeat"
-                            + " this command.");
+            throw RegionErrors.unreachable(text);
         }
         return Optional.of(new Poller.UnmetCondition("waiting until " + from + " reaches " + to, text));
     }

@@ -73,10 +73,7 @@ public final class Regions {
     }
 
     public static RegistryException notReplicated() {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "this quorum takes part in no replication",
-                "Make it the first region: omnirelay mesh replication start REGION");
+        return RegionErrors.notReplicated();
     }
 
     public static boolean isInProgress(Failover failover) {
@@ -100,8 +97,9 @@ public final class Regions {
             if (!region.getReachable()) {
                 warnings.add(name + " does not answer: " + region.getProblem());
             } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
-                warnings.add(name + " is invalidated, with " + formatChangeCount(state.getLostRecords())
-                        + " that the primary lacks: omnirelay mesh replication rejoin " + name);
+                warnings.add(name + " is invalidated: it stopped replicating because it has " + formatChangeCount(state.getLostRecords())
+                        + " that the primary lacks. To discard such changes and follow the primary, run:"
+                                + " omnirelay mesh replication rejoin " + name);
             } else if (!state.getTrouble().isEmpty()) {
                 warnings.add((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble());
             } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
@@ -112,10 +110,12 @@ public final class Regions {
         }
         if (statusOf(status, status.getOwn().getRegion()).getRegion().isEmpty()) {
             warnings.add(
-                    status.getOwn().getRegion() + " was removed, and is read-only: omnirelay mesh replication leave");
+                    status.getOwn().getRegion() + " was removed from replication, and is read-only."
+                                    + " To use it as an independent quorum, run: omnirelay mesh replication leave");
         }
         if (status.getOwn().getReplication().getFenced()) {
-            warnings.add("writes are fenced: omnirelay mesh replication unfence");
+            warnings.add("writes are fenced (blocked by an operator)."
+                            + " To allow them again, run: omnirelay mesh replication unfence");
         }
         // Drift is a cluster record that contradicts its region's role.
         warnings.addAll(status.getDriftList());
@@ -135,8 +135,8 @@ public final class Regions {
         }
         return Optional.of(name + " may have issued higher fencing tokens than " + primary.getRegion()
                 + ", which needs feature level " + FENCING_FLOOR_LEVEL
-                + " to continue above them. Upgrade all regions, and run in each, the primary last: omnirelay"
-                + " quorum upgrade finalize");
+                + " to keep its tokens above those. Upgrade all regions, and then run this in each region,"
+                        + " the primary last: omnirelay quorum upgrade finalize");
     }
 
     public static String formatChangeCount(long count) {

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.regions;
+import io.omnirelay.cli.ops.CommandHint;
 
 import com.google.protobuf.util.Durations;
 import io.meshkit.v1.Failover;
@@ -75,7 +76,7 @@ public final class ReplicationTexts {
 
     /** Prints a warning, with any suggested command on its own line so that it can be copied. */
     private static void warn(String warning, PrintStream out) {
-        Prose.wrap("warning: " + warning.replace(": omnirelay ", ":\nomnirelay "), "", out);
+        Prose.wrap("warning: " + CommandHint.parse(warning).withCommandOnOwnLine(), "", out);
     }
 
     public static String summary(Replication replication) {

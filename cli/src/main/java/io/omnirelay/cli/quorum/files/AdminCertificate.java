@@ -40,13 +40,11 @@ public record AdminCertificate(Layout layout, ClientContext context) {
     /** Replaces the key and the certificate, but only after the quorum has accepted the new ones. */
     public X509Certificate renew() throws IOException {
         Optional<X509Certificate> currentCertificate = current();
-        if (currentCertificate.isEmpty() || !Files.exists(layout.tls("ca.key"))) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    currentCertificate.isEmpty()
-                            ? "this context has no certificate of the client CA"
-                            : layout.tls("ca.key") + " does not exist",
-                    "Name the directory that quorum init or quorum up created. If the CA's key is lost: omnirelay quorum ca rotate client");
+        if (currentCertificate.isEmpty()) {
+throw QuorumFileErrors.noAdminCertificate();
+}
+if (!Files.exists(layout.tls("ca.key"))) {
+            throw QuorumFileErrors.clientCaKeyMissing(layout);
         }
         Path certificate = Objects.requireNonNull(context.certificate());
         Path key = Objects.requireNonNull(context.key());

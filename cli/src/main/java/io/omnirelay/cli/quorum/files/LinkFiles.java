@@ -46,13 +46,12 @@ public record LinkFiles(Layout layout) {
         /** Reads the CAs from a quorum's tls/ca.pem, given as that file or as the quorum's directory. */
         public static Authorities of(Path path) {
             Path file = Files.isDirectory(path) ? new Layout(path).tls("ca.pem") : path;
-            String hint = "Name the tls/ca.pem that `quorum init` or `quorum up` has made for the other quorum.";
+            
             List<X509Certificate> certificates;
             try {
                 certificates = read(file);
             } catch (IOException e) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST, file + " cannot be read: " + FileErrors.reason(e), hint, e);
+                throw QuorumFileErrors.trustFileUnreadable(file, e);
             }
             // The quorum's own CAs come first, followed by those of the regions that it trusts. Below, generation() is
             // positive only for a CA of the given kind and quorum.
@@ -65,10 +64,7 @@ public record LinkFiles(Layout layout) {
                     .filter(ca -> QuorumAuthority.MEMBERS.generation(id, ca) > 0)
                     .toList();
             if (!isRoot(certificates.getFirst(), QuorumAuthority.CLIENTS) || clients.isEmpty() || members.isEmpty()) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        file + " does not begin with a quorum's client CA and member CA",
-                        hint);
+                throw QuorumFileErrors.notQuorumTrustFile(file);
             }
             return new Authorities(
                     clients.getLast(),

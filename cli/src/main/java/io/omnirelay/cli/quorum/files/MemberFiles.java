@@ -65,10 +65,7 @@ public final class MemberFiles {
     public NodeSpec readNodeSpec() throws IOException {
         Matcher listen = LISTEN.matcher(Files.readString(layout.config(node)));
         if (!listen.find()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    layout.config(node) + " was not made by this command",
-                    "Name another directory with --data.");
+            throw QuorumFileErrors.foreignConfig(layout.config(node));
         }
         String host = listen.group(1) == null ? listen.group(2) : listen.group(1);
         return new NodeSpec(node, host, Integer.parseInt(listen.group(3)));
@@ -95,10 +92,7 @@ public final class MemberFiles {
         Path directory = staging.directory();
         SecretFiles.createDirectories(directory);
         if (Files.isSymbolicLink(directory) || !FileOwners.isOwnedByCurrentUser(directory)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    directory + " is a link or belongs to another user, so the member's key cannot be stored there",
-                    "Remove it, or name another directory with --data.");
+            throw QuorumFileErrors.unsafeKeyDirectory(directory);
         }
     }
 

@@ -36,13 +36,7 @@ public final class Ports {
             portsInUse(node).forEach(port -> usedPorts.add(port + " (" + node.node() + ")"));
         }
         if (!usedPorts.isEmpty()) {
-            throw new RegistryException(ErrorDetail.newBuilder()
-                    .setCode(IN_USE)
-                    .setMessage("port " + String.join(", port ", usedPorts) + " in use by another program")
-                    .setHint("Stop that program, or create a quorum on other ports: omnirelay quorum up --base-port N"
-                            + " --data DIR.")
-                    .setApplied(ErrorDetail.Applied.APPLIED_NO)
-                    .build());
+            throw QuorumFileErrors.portsInUse(usedPorts);
         }
     }
 
@@ -51,8 +45,7 @@ public final class Ports {
         List<Integer> usedPorts = new ArrayList<>();
         for (int port = node.httpsPort(); port < node.httpsPort() + NodeSpec.PORTS_PER_NODE; port++) {
             if (port > PORT_MAX) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST, "there is no port " + port, "Choose a lower --base-port.");
+                throw QuorumFileErrors.portOutOfRange(port, PORT_MAX);
             }
             if (!isFree(node.host(), port, port == node.httpsPort())) {
                 usedPorts.add(port);

@@ -72,10 +72,7 @@ public final class QuorumFiles {
             }
         }
         if (hasOtherContent) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    directory + " is not empty and does not hold a quorum",
-                    "Name an empty or new directory with --data.");
+            throw QuorumFileErrors.directoryNotEmpty(directory);
         }
     }
 

@@ -27,10 +27,7 @@ public final class QuorumLock implements AutoCloseable {
         FileLock lock = channel.tryLock();
         if (lock == null) {
             channel.close();
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "another command is starting or restarting nodes in " + layout.directory(),
-                    "Wait for it to finish.");
+            throw QuorumFileErrors.directoryLocked(layout);
         }
         return new QuorumLock(channel);
     }

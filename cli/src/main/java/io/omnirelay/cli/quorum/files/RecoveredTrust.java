@@ -79,7 +79,7 @@ final class RecoveredTrust {
             }
         }
         if (!outdatedKinds.isEmpty()) {
-            throw outdatedKeysError(outdatedKinds);
+            throw QuorumFileErrors.keysOutOfDate(survivingFiles.layout(), outdatedKinds, outdatedKinds.stream().map(this::describeRequiredKey).toList());
         }
     }
 
@@ -114,8 +114,9 @@ final class RecoveredTrust {
                         || survivingFiles.loadWithKey(kind, activeCas.getLast()).isEmpty())) {
             problems.add("The " + CaFiles.displayName(kind) + " CA was being rotated, and "
                     + survivingFiles.layout().tls()
-                    + " lacks a part of that rotation. Certificates of the other CA may be refused, or accepted"
-                    + " although it was retired later. Use a newer backup and a newer copy of the directory.");
+                    + " lacks a key or certificate from that rotation."
+                            + " Valid certificates may be rejected, or those of a retired CA accepted."
+                            + " Use a newer backup and a newer copy of the directory.");
         }
     }
 
@@ -136,21 +137,7 @@ final class RecoveredTrust {
         problems.add(messagePrefix + "A new workload CA issues certificates from now on, and workloads "
                 + (activeGenerations(kind).isEmpty()
                         ? "must join again."
-                        : "verify each other again once all have renewed."));
-    }
-
-    private RegistryException outdatedKeysError(List<QuorumAuthority> outdatedKinds) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "the keys in " + survivingFiles.layout().tls() + " are out of date: "
-                        + outdatedKinds.stream().map(this::describeRequiredKey).collect(Collectors.joining("; ")),
-                "Use the directory in which omnirelay quorum ca rotate was last run, or a later copy of it."
-                        + (outdatedKinds.stream().anyMatch(QuorumAuthority::isOnNodes)
-                                ? " The members have the keys of the workload CA and the member CA too: copy their"
-                                        + " tls/issuing-*.key here."
-                                : "")
-                        + " If a key is lost, rotate that CA while the quorum runs; afterwards, only a new quorum and"
-                        + " omnirelay mesh backup restore can help.");
+                        : "can verify each other again once all have renewed their certificates."));
     }
 
     private String describeRequiredKey(QuorumAuthority kind) {
@@ -212,12 +199,12 @@ final class RecoveredTrust {
     /** Returns one line for each kind of CA, with the state of its generations. */
     List<String> describe() {
         return KINDS.stream()
+                .filter(kind -> recordsOf(kind).findAny().isPresent())
                 .map(kind -> CaFiles.displayName(kind) + " CA: "
                         + recordsOf(kind).map(RecoveredTrust::describe).collect(Collectors.joining(", "))
                         + (activeGenerations(kind).size() > 1
                                 ? "; finish with: omnirelay quorum ca rotate " + CaFiles.displayName(kind)
                                 : ""))
-                .filter(line -> !line.endsWith(": "))
                 .toList();
     }
 

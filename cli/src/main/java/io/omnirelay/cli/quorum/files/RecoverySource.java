@@ -57,21 +57,14 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
         }
         if (Files.isDirectory(sourcePath)
                 && BackupFolder.scanDirectory(sourcePath).isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    sourcePath + " is neither a member's data directory nor a directory of backups",
-                    "Name one of them with --from, for example: " + layout.directory() + "/node-1/data");
+            throw QuorumFileErrors.invalidRecoverySource(sourcePath, layout);
         }
         try (BackupFolder folder = BackupFolder.open(sourcePath, streams.in())) {
             RestorePoint point = new RestorePointSelector(
                             folder, history, clusterId, note -> streams.err().println(Visible.escapeLine(note)))
                     .newest();
             if (!point.clusterId().equals(clusterId)) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "the backup is of cluster " + point.clusterId() + ", but " + layout.directory() + " is of "
-                                + clusterId,
-                        "Name that cluster's directory with --data, or use: omnirelay mesh backup restore.");
+                throw QuorumFileErrors.backupOfAnotherCluster(point, layout, clusterId);
             }
             point.verifyDigest();
             Path convertedBackup = scratch.resolve("backup");
@@ -131,7 +124,8 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
         return otherNodes.isEmpty()
                 ? List.of()
                 : List.of(
-                        "There are also data of " + String.join(", ", otherNodes) + ", which may be newer; compare with"
-                                + " --dry-run. If a majority has its data, omnirelay quorum up starts it and loses nothing.");
+                        "Data directories also exist for " + String.join(", ", otherNodes) + ", and may be newer; compare their revisions with --from DIR --dry-run."
+                                        + " If a majority of the members still have their data, run omnirelay"
+                                        + " quorum up instead, which loses nothing.");
     }
 }

@@ -142,11 +142,11 @@ public final class LocalChecks {
                         : Check.PORTS
                                 .warning(
                                         node.node(),
-                                        "another program has port "
+                                        "another program is using port "
                                                 + usedPorts.stream()
                                                         .map(String::valueOf)
                                                         .collect(Collectors.joining(", port ")),
-                                        "stop that program; this shows which it is")
+                                        "Stop that program. To identify it, run")
                                 .withCommand("ss -tulpn"));
     }
 
@@ -159,8 +159,9 @@ public final class LocalChecks {
                 "its certificate for " + endpoint,
                 file,
                 Files.exists(layout.tls("raft-ca.key"))
-                        ? "start the node: it then gets a new certificate"
-                        : "start the node before the certificate expires, so that it can renew it, or replace the file",
+                        ? "Start the node, which then gets a new certificate."
+                        : "Start the node before the certificate expires, so that it can renew it, or"
+                                + " replace the file.",
                 ""));
     }
 
@@ -274,7 +275,7 @@ public final class LocalChecks {
                 return Settings.parse(output);
             }
             report(Check.SETTINGS.warning(
-                    node, output.strip(), "correct " + layout.config(node) + ", or the variable that is named"));
+                    node, output.strip(), "Correct " + layout.config(node) + ", or the environment variable that the message mentions."));
         } catch (IOException e) {
             report(Check.SETTINGS.unknown(node, "its configuration could not be read: " + e.getMessage()));
         } catch (InterruptedException e) {

@@ -66,10 +66,7 @@ public final class LocalNode {
     public static List<LocalNode> requireLocal(Layout layout, List<Endpoint> endpoints) throws IOException {
         List<LocalNode> nodes = findLocal(layout, endpoints);
         if (nodes.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "no node of the quorum in " + layout.directory() + " is on this machine",
-                    "Start each on its host, with its service or with omnirelay server run --config FILE.");
+            throw NodeProcessErrors.noLocalNodes(layout);
         }
         return nodes;
     }
@@ -169,7 +166,7 @@ public final class LocalNode {
         if (startedProcess.isAlive()) {
             process.stop(startedProcess.toHandle(), grace);
             failureState = new StartupState(
-                    node, State.NOT_BEGUN, false, withLogTail(node + " had not begun to initialize, and was stopped"));
+                    node, State.NOT_BEGUN, false, withLogTail(node + " had not begun to initialize its data when --wait ran out, and was stopped"));
         }
     }
 

@@ -68,7 +68,7 @@ public final class LocalRestart implements RollingRestart.Restarter {
         LocalNode node = LocalNode.findLocal(layout, endpoints).stream()
                 .filter(candidate -> candidate.node().equals(name))
                 .findFirst()
-                .orElseThrow(() -> cannotRestartError(name, "has no files in " + layout.directory()));
+                .orElseThrow(() -> NodeProcessErrors.noFilesToRestart(name, layout));
         Startup startup = new Startup(List.of(node), memberStatusPoll, streams);
         downtimeLock.lock();
         try {
@@ -84,11 +84,7 @@ public final class LocalRestart implements RollingRestart.Restarter {
         Startup.Result result = startup.run(installation, timeout);
         StartupState state = result.outcome().nodeStates().getFirst();
         if (state.state() != State.READY) {
-            throw RollingRestart.notReadyError(
-                    state.message().isEmpty()
-                            ? name + " does not start: it was removed from the quorum"
-                            : state.message(),
-                    "No further member was touched." + (result.outcome().isServing() ? " The others serve." : ""));
+            throw NodeProcessErrors.notReadyAfterRestart(state, result.outcome());
         }
         NodeMarks marks = new NodeMarks(layout);
         // Records on disk that the node has served, so that later starts treat it as an existing member, not a new one.
@@ -100,22 +96,14 @@ public final class LocalRestart implements RollingRestart.Restarter {
         // Something else started the node if an unknown process locks its data directory, or if it runs without a pid
         // file.
         if (runningProcess.isEmpty() ? process.isDataLocked() : !Files.exists(layout.pid(process.node()))) {
-            throw cannotRestartError(process.node(), "was not started by quorum up");
+            throw NodeProcessErrors.startedElsewhere(process.node());
         }
         if (runningProcess.isPresent()) {
-            String state = process.stop(runningProcess.get(), GRACE);
-            if (!state.equals("stopped")) {
-                streams.err().println(process.node() + " " + state);
+            StopOutcome outcome = process.stop(runningProcess.get(), GRACE);
+            if (outcome != StopOutcome.STOPPED) {
+                streams.err().println(outcome.describe(process.node(), GRACE));
             }
         }
-    }
-
-    private static RegistryException cannotRestartError(String node, String reason) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                node + " cannot be restarted from here: it " + reason,
-                "Restart it with whatever manages it, such as its service, or give a restart command with --exec"
-                        + " COMMAND.");
     }
 
     /** Cancels the restart. If the node is down at this moment, first waits until its new process has been started. */

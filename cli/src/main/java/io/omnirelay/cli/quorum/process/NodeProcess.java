@@ -174,17 +174,17 @@ public final class NodeProcess {
         return List.of(CONFIG_OPTION, layout.config(node).toString(), "--set", "node.initial-state=" + state);
     }
 
-    /** Sends SIGTERM, and SIGKILL after the grace period. Returns a description of the outcome for the user. */
-    public String stop(ProcessHandle process, Duration grace) {
+    /** Sends SIGTERM, and SIGKILL after the grace period. */
+    public StopOutcome stop(ProcessHandle process, Duration grace) {
         process.destroy();
         if (!awaitEnd(process, grace)) {
             process.destroyForcibly();
             boolean hasExited = awaitEnd(process, Duration.ofSeconds(5));
             deletePidFile();
-            return hasExited ? "killed: it did not end within " + grace.toSeconds() + " s" : "does not end";
+            return hasExited ? StopOutcome.KILLED : StopOutcome.SURVIVED_KILL;
         }
         deletePidFile();
-        return "stopped";
+        return StopOutcome.STOPPED;
     }
 
     private static boolean awaitEnd(ProcessHandle process, Duration timeout) {

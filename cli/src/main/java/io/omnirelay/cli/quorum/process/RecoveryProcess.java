@@ -39,10 +39,7 @@ public final class RecoveryProcess {
         // The tool reads the file "task" in the scratch directory, and writes the file "report" there.
         int exitCode = process.onExit().join().exitValue();
         if (exitCode != 0) {
-            throw RegistryException.of(
-                    ErrorCode.INTERNAL,
-                    "the recovery exited with code " + exitCode + ":\n" + String.join("\n", LogTail.read(output, 0)),
-                    "No data were changed. Recover from another source.");
+            throw NodeProcessErrors.recoveryFailed(exitCode, LogTail.read(output, 0));
         }
         RecoveryReport report = RecoveryReport.parseFrom(Files.readAllBytes(scratch.resolve("report")));
         if (report.hasError()) {

@@ -140,7 +140,7 @@ public final class Startup {
             Thread.sleep(POLL_INTERVAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted", "", e);
+            throw NodeProcessErrors.startInterrupted(e);
         }
     }
 

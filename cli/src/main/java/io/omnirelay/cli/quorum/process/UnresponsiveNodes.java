@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum.process;
+import io.omnirelay.cli.ops.CommandHint;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
@@ -20,12 +21,13 @@ import java.util.List;
  */
 public record UnresponsiveNodes(Layout layout, String upCommandLine) {
     private static final String REMOTE_NODE_HINT =
-            "Start the node on its own host or from its own directory, with its service or with omnirelay server run"
-                    + " --config FILE";
+            "Start the node on its own host or from its own directory, with its service manager or with"
+                    + " omnirelay server run --config FILE";
     private static final String SILENT_NODE_HINT =
             "Check the node's host and the network. If its process is running, it may be starting or frozen.";
     private static final String STILL_STARTING_HINT =
-            "A node that is running but does not answer may be starting: one that has lost its data fetches it first.";
+            "A node that is running but does not answer may be starting."
+                    + " If it has lost its data, it must first copy the data from the other members.";
 
     public QuorumView explain(QuorumView view) {
         LostMembers lost = LostMembers.of(view);
@@ -76,7 +78,7 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
     }
 
     private String startHint() {
-        return "Start the stopped nodes: " + upCommandLine;
+        return new CommandHint("Start the stopped nodes", upCommandLine).onOneLine();
     }
 
     private boolean hasLostFiles(String node) {

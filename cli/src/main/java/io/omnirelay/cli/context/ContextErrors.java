@@ -1,0 +1,40 @@
+package io.omnirelay.cli.context;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletionException;
+
+/** The errors of {@code omnirelay context} and {@code omnirelay version}. */
+final class ContextErrors {
+    private ContextErrors() {}
+
+    static RegistryException alreadyExists(String name, Path file) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                "context " + name + " already exists, and refers to " + file,
+                "Choose another name, or add --replace.");
+    }
+
+    static RegistryException notFound(String name) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "there is no context " + name,
+                "See omnirelay context list, or add it with omnirelay context add.");
+    }
+
+    static RegistryException indirectEndpoints() {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the endpoints were not replaced: none of them is a member's address, so this context"
+                        + " may use a load balancer or a proxy",
+                "Add --force if this machine can reach the members directly.");
+    }
+
+    static RegistryException versionQueryFailed(CompletionException cause) {
+        return RegistryException.of(
+                ErrorCode.INTERNAL,
+                "unexpected error while querying a node's version: " + cause,
+                "",
+                cause);
+    }
+}

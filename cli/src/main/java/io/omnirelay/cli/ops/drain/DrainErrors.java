@@ -1,0 +1,46 @@
+package io.omnirelay.cli.ops.drain;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Peer;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The errors of draining peers. */
+final class DrainErrors {
+    private DrainErrors() {}
+
+    static RegistryException noPeerMatches(String selector) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "no peer matches " + selector,
+                "To list the peers, run: omnirelay mesh peers list -o wide");
+    }
+
+    static RegistryException upgradeNotFinalized(String peer) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the quorum cannot move the shards of " + peer + " until its upgrade is finalized",
+                "Finalize the upgrade first: omnirelay quorum upgrade finalize");
+    }
+
+    static RegistryException notConfirmed() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "standard input ended before you confirmed that the peers may serve again",
+                "The peers stay drained. Run the command in a terminal, or use --exec.");
+    }
+
+    static RegistryException commandFailed(Map<String, String> failures) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the --exec command failed for " + failures.entrySet().stream().map(failure -> failure.getKey() + " (" + failure.getValue() + ")").collect(Collectors.joining(", ")),
+                "These peers stay drained, and later batches were not started.");
+    }
+
+    static RegistryException resumedDuringDrain(Peer peer) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "peer " + peer.getId() + " was returned to service by " + peer.getMeta().getUpdatedBy() + " before it was drained",
+                "Check with that user, and then drain the peer again.");
+    }
+}

@@ -1,0 +1,101 @@
+package io.omnirelay.cli.snapshot;
+import com.google.protobuf.Timestamp;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.cli.output.Names;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The errors of reading backups and of selecting the revision to restore. */
+final class BackupErrors {
+    private BackupErrors() {}
+
+    // Reading
+
+    static RegistryException noBackups(Path path) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "there are no backups in " + path,
+                "To create one, run: omnirelay mesh backup save " + path);
+    }
+
+    static RegistryException notBackup(String name) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                name + " is not a backup",
+                "To create a backup, use omnirelay mesh backup save. To load a file of records, use omnirelay"
+                            + " mesh import.");
+    }
+
+    static RegistryException unsupportedFormat(String name, int format, int newestFormat) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                name + " has format " + format + ", but this version of omnirelay reads only backup formats 1 to " + newestFormat,
+                "Use the version of omnirelay that created it, or a later one.");
+    }
+
+    static RegistryException damaged(String name, String reason) {
+        return RegistryException.of(
+                ErrorCode.CORRUPTION,
+                name + " is damaged: " + reason,
+                "Use another copy of it, or another backup.");
+    }
+
+    static RegistryException unreadable(String name, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot read " + name + ": " + FileErrors.reason(cause),
+                "",
+                cause);
+    }
+
+    static RegistryException contentHashMismatch(BackupFile file, long revision) {
+        return RegistryException.of(
+                ErrorCode.CORRUPTION,
+                "the records of " + file.name() + " do not match the content hash that the registry reported at"
+                            + " revision " + revision,
+                "Save a new backup with a credential that can read all records, using the same version"
+                        + " of omnirelay as the nodes.");
+    }
+
+    // Selecting a revision
+
+    static RegistryException unknownHistory(@Nullable String historyId, BackupFolder folder) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--history: no backup has the history ID " + historyId,
+                "Specify one of " + folder.histories().stream().map(SavedHistory::id).collect(Collectors.joining(", ")) + ".");
+    }
+
+    static RegistryException notRestorable(SavedHistory history, BackupFolder folder, int historyCount) {
+        return RegistryException.of(
+                history.newest().isIntact() ? ErrorCode.INVALID_REQUEST : ErrorCode.CORRUPTION,
+                RestorePointSelector.describeProblem(history.newest()),
+                folder.isDirectory() ? "The backups hold " + folder.describeRestorable() + (historyCount > 1 ? ". Select another series of backups with --history." : ".") : "Specify the directory that contains it together with the earlier backups.");
+    }
+
+    static RegistryException revisionNotSaved(long revision, BackupFolder folder) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the backups do not hold revision " + revision,
+                "They hold " + folder.describeRestorable() + ".");
+    }
+
+    static RegistryException ambiguousRevision(long revision, List<RestorePoint> points) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "revision " + revision + " is ambiguous: it has different records in the backup histories " + points.stream().map(point -> point.history().id()).collect(Collectors.joining(", ")),
+                "Choose one with --history. To see when each was saved, use: omnirelay mesh backup list");
+    }
+
+    static RegistryException timeNotCovered(Timestamp time, BackupFolder folder) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "no backup covers " + Names.format(time) + ": the backups begin after that time, or have a gap there",
+                "They hold " + folder.describeRestorable() + ". To see their times, use: omnirelay mesh backup list");
+    }
+}
