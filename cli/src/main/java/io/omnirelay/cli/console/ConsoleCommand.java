@@ -1,4 +1,5 @@
 package io.omnirelay.cli.console;
+import picocli.CommandLine.ExitCode;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -53,10 +54,9 @@ public final class ConsoleCommand implements Callable<Integer> {
         ClientContext context = Session.load(resolver.requireReadable());
         resolver.noteImplicitSelection(streams);
         CountDownLatch interrupted = new CountDownLatch(1);
-        // Ctrl-C ends the wait below, and the command exits with code 0.
         try (NodeHttpClient nodeClient = NodeHttpClient.create(context, global.node());
                 LoopbackProxy proxy = start(nodeClient);
-                Interrupt interrupt = new Interrupt(interrupted::countDown, streams, 0)) {
+                Interrupt interrupt = new Interrupt(interrupted::countDown, streams, ExitCode.OK)) {
             streams.out().println(proxy.address() + "/console");
             streams.err()
                     .println("Anyone with this address has your permissions until you press Ctrl-C. For other"

@@ -24,6 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * same browser can connect too, but they do not know the secret.
  */
 final class LoopbackProxy implements AutoCloseable {
+    private static final long UNKNOWN_LENGTH = 0;
+    private static final long NO_BODY = -1;
     private static final int SECRET_BYTES = 24;
     /** Larger than any request that the registry accepts. */
     private static final int BODY_BYTES_MAX = 8 << 20;
@@ -98,7 +100,7 @@ final class LoopbackProxy implements AutoCloseable {
                     && isOneTimeTokenUsed.compareAndSet(false, true)) {
                 exchange.getResponseHeaders().set("location", address() + "/console");
                 exchange.getResponseHeaders().set("referrer-policy", "no-referrer");
-                exchange.sendResponseHeaders(303, -1);
+                exchange.sendResponseHeaders(303, NO_BODY);
             } else {
                 refuse(exchange, 404, "Use the whole address that `omnirelay console` has printed.");
             }
@@ -122,7 +124,7 @@ final class LoopbackProxy implements AutoCloseable {
     private static void send(HttpExchange exchange, int status, String type, byte[] body) throws IOException {
         exchange.getResponseHeaders().set("content-type", type);
         boolean isHead = exchange.getRequestMethod().equals("HEAD");
-        exchange.sendResponseHeaders(status, isHead ? -1 : body.length);
+        exchange.sendResponseHeaders(status, isHead ? NO_BODY : body.length);
         if (!isHead) {
             exchange.getResponseBody().write(body);
         }
@@ -172,10 +174,9 @@ final class LoopbackProxy implements AutoCloseable {
             });
             int status = response.statusCode();
             boolean isEmpty = exchange.getRequestMethod().equals("HEAD") || status == 204 || status == 304;
-            // Pass the length on, so that the browser can detect truncation. To HttpServer, 0 is unknown and -1 is no
-            // body.
-            long length = response.headers().firstValueAsLong("content-length").orElse(0);
-            exchange.sendResponseHeaders(status, isEmpty ? -1 : length);
+            // Pass the length on, so that the browser can detect truncation.
+            long length = response.headers().firstValueAsLong("content-length").orElse(UNKNOWN_LENGTH);
+            exchange.sendResponseHeaders(status, isEmpty ? NO_BODY : length);
             if (!isEmpty) {
                 copy(source, exchange.getResponseBody());
             }

@@ -151,9 +151,9 @@ final class NodeHttpClient implements AutoCloseable {
             } catch (IOException e) {
                 boolean mayHaveArrived = !(e instanceof ConnectException || e instanceof HttpConnectTimeoutException);
                 if (i + 1 == baseUris.size() || mayHaveArrived && !isIdempotent) {
-                    // The second argument is true if a write may have been applied.
+                    boolean mayBeApplied = mayHaveArrived && !isRead;
                     throw new NoNodeException(
-                            baseUris.get(index) + " does not answer: " + e, mayHaveArrived && !isRead, e);
+                            baseUris.get(index) + " does not answer: " + e, mayBeApplied, e);
                 }
             }
         }

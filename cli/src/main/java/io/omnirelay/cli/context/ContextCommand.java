@@ -47,6 +47,7 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false)
 @IgnoredOptions("--consistency")
 public final class ContextCommand {
+    private static final @Nullable String NO_CONTEXT_OPTION = null;
     private static final String NAME_DESCRIPTION = "The context's name.";
 
     private record Row(String name, Path file, boolean current) {
@@ -76,8 +77,7 @@ public final class ContextCommand {
     @IgnoredOptions({"--context", "--timeout", "--node", "--transport", "--verbose"})
     @Command(description = "Lists the contexts, and marks the one that commands use.")
     int list() {
-        // Null stands for no --context option, so this is the file that commands use by default.
-        Path current = ContextResolver.resolve(null, streams).clientYaml();
+        Path current = ContextResolver.resolve(NO_CONTEXT_OPTION, streams).clientYaml();
         List<Row> rows = contexts.all().entrySet().stream()
                 .map(entry ->
                         new Row(entry.getKey(), entry.getValue(), ContextResolver.isSame(entry.getValue(), current)))
@@ -130,7 +130,7 @@ public final class ContextCommand {
         Path file = ContextResolver.resolve(require(name).toString(), streams).requireReadable();
         StateDirectory.of(streams.environment()).rememberContext(file);
         streams.out().println("context " + name + ": selected");
-        if (ContextResolver.resolve(null, streams).source() == ContextResolver.Source.ENVIRONMENT) {
+        if (ContextResolver.resolve(NO_CONTEXT_OPTION, streams).source() == ContextResolver.Source.ENVIRONMENT) {
             streams.note(ContextResolver.VARIABLE + " is set and takes precedence; unset it");
         }
         return 0;

@@ -17,6 +17,7 @@ import java.util.List;
  * the certificates that no running node reports.
  */
 public final class CertificateFiles {
+    private static final String NO_COMMAND = "";
     private CertificateFiles() {}
 
     /**
@@ -28,12 +29,12 @@ public final class CertificateFiles {
      * @param command the command to suggest as a fix; may be empty
      */
     public static List<Finding> checkLeafCertificate(
-            String subject, String description, Path file, String help, String command) {
+            String subject, String description, Path file, String help) {
         try {
             X509Certificate leafCertificate =
                     Pem.certificates(TextFiles.read(file)).get(0);
             return CertificateChecks.checkLeafCertificates(
-                    List.of(validityOf(subject, description, leafCertificate)), Instant.now(), help, command);
+                    List.of(validityOf(subject, description, leafCertificate)), Instant.now(), help, NO_COMMAND);
         } catch (IOException e) {
             return List.of(Check.CERTIFICATE.unknown(subject, file + " cannot be read: " + FileErrors.reason(e)));
         } catch (CertificateException e) {

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * one file of probe results per UTC day, and the daily and weekly reports generated from them.
  */
 record AgentFiles(Path directory) {
+    private static final HtmlPage.StatusCell ONGOING_INCIDENT = new HtmlPage.StatusCell("ongoing", false);
     private static final int RETENTION_DAYS = 15;
     private static final int DAYS_PER_WEEK = 7;
 
@@ -117,7 +118,6 @@ record AgentFiles(Path directory) {
     }
 
     private static Page page(ProbeReport report) {
-        // The second argument of a StatusCell is true for a good status and false for a bad one.
         return new Page("Synthetic checks")
                 .text(Names.format(report.getFrom()) + " to " + Names.format(report.getTo())
                         + (report.getUnreadableLines() == 0
@@ -129,7 +129,7 @@ record AgentFiles(Path directory) {
                         report.getIncidentsList().stream()
                                 .map(item -> List.of(
                                         item.getFrom(),
-                                        item.hasTo() ? item.getTo() : new HtmlPage.StatusCell("ongoing", false),
+                                        item.hasTo() ? item.getTo() : ONGOING_INCIDENT,
                                         item.getProbe(),
                                         item.getMessage())))
                 .table(

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.probe;
+import picocli.CommandLine.ExitCode;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -82,8 +83,7 @@ public final class ProbeCommand {
             if (listen != null) {
                 AgentHttpServer.serve(listen, scheduler);
             }
-            // Ctrl-C or SIGTERM stops the agent with exit code 0.
-            try (Interrupt _ = new Interrupt(agent::stop, streams, 0)) {
+            try (Interrupt _ = new Interrupt(agent::stop, streams, ExitCode.OK)) {
                 agent.runUntilStopped(new AgentFiles(data));
             }
             return 0;

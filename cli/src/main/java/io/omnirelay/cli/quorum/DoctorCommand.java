@@ -333,8 +333,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     context.certificate(),
                     context.tokenFile() == null
                             ? "Request a new credential from an administrator."
-                            : "Remove certificate and key from client.yaml; its token is sufficient.",
-                    ""));
+                            : "Remove certificate and key from client.yaml; its token is sufficient."));
         }
         boolean hasCaFinding = findings.stream().anyMatch(finding -> finding.check() == Check.AUTHORITY);
         if (context.ca() != null && !hasCaFinding) {

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum;
+import picocli.CommandLine.ExitCode;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -69,8 +70,7 @@ final class LogsCommand implements Callable<Integer> {
             return 0;
         }
         CountDownLatch stopped = new CountDownLatch(1);
-        // Ctrl-C or SIGTERM ends the loop, and the command then exits with code 0.
-        try (Interrupt interrupt = new Interrupt(stopped::countDown, streams, 0)) {
+        try (Interrupt interrupt = new Interrupt(stopped::countDown, streams, ExitCode.OK)) {
             do {
                 print(readers, streams);
             } while (!streams.out().checkError() && !stopped.await(POLL_MS, TimeUnit.MILLISECONDS));

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum;
+import java.time.Duration;
 
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
@@ -50,6 +51,8 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
 @SuppressWarnings("NullAway.Init") // The parent, the parameter and the mixin are set by picocli.
 final class MemberJoinCommand implements Callable<Integer> {
+    private static final @Nullable Duration LONGEST_ALLOWED_LIFETIME = null;
+    private static final Map<String, String> NO_CLAIMS = Map.of();
     private static final int BASE_PORT_MAX = 65_535 - NodeSpec.PORTS_PER_NODE + 1;
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
@@ -116,10 +119,9 @@ final class MemberJoinCommand implements Callable<Integer> {
 
     private JoinedIdentity join(Joiner joiner, JoinTicket ticket, MemberFiles files) throws IOException {
         try {
-            // Request a certificate for this node, with the longest lifetime that the token allows (null) and no claims
-            // about the host. The attempt is saved on disk, so that a rerun can resume it.
+            // The attempt is saved on disk, so that a rerun can resume it.
             return joiner.join(
-                    ticket, new Joiner.Wish("node/" + node, null, Map.of()), files.loadOrCreateAttempt(ticket));
+                    ticket, new Joiner.Wish("node/" + node, LONGEST_ALLOWED_LIFETIME, NO_CLAIMS), files.loadOrCreateAttempt(ticket));
         } catch (RegistryException e) {
             // Discard the saved attempt, unless a retry could still succeed.
             if (!Joiner.mayBeOtherElsewhere(e)) {

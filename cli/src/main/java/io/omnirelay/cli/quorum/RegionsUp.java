@@ -141,8 +141,7 @@ final class RegionsUp {
     }
 
     private UpReport createReport(Layout layout) {
-        // false: the quorum is not reported as newly created.
-        return new UpReport(layout, quorum.upCommandText(Layout.of(regions.directory())), false, format, streams);
+        return UpReport.ofExistingQuorum(layout, quorum.upCommandText(Layout.of(regions.directory())), format, streams);
     }
 
     private void setUpReplication() {
@@ -157,8 +156,7 @@ final class RegionsUp {
             regions.names().forEach(name -> grantAdministrator(primary, name));
             for (String name : regions.names().subList(1, regions.names().size())) {
                 try (Session follower = quorum.session(Layout.of(regions, name))) {
-                    // false: fail instead of replacing any records that the follower already has.
-                    joining.add(name, follower, false, AUDIT_OPTIONS);
+                    joining.addWithoutReplacing(name, follower, AUDIT_OPTIONS);
                     joining.awaitContact(name, follower, timeout);
                 }
             }

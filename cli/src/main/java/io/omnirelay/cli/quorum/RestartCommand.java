@@ -1,4 +1,6 @@
 package io.omnirelay.cli.quorum;
+import java.util.function.Consumer;
+import io.omnirelay.cli.ops.members.QuorumView;
 
 import io.omnirelay.cli.common.IgnoredOptions;
 import java.io.IOException;
@@ -30,6 +32,7 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions({"--timeout", "--consistency"})
 final class RestartCommand implements Callable<Integer> {
+    private static final Consumer<QuorumView> NO_FOLLOW_UP = view -> {};
     @ParentCommand
     QuorumCommand quorum;
 
@@ -38,7 +41,6 @@ final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        // The callback is for printing follow-up advice after the restart. This command has none.
-        return new RestartRun(quorum, flags).run(view -> {});
+        return new RestartRun(quorum, flags).run(NO_FOLLOW_UP);
     }
 }

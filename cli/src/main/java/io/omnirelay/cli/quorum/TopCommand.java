@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum;
+import picocli.CommandLine.ExitCode;
 
 import io.meshkit.api.ErrorCode;
 import io.omnirelay.cli.common.GlobalOptions;
@@ -58,15 +59,13 @@ public final class TopCommand implements Callable<Integer> {
             Duration timeout = global.settings(POLL_TIMEOUT).deadline();
             TopSample sample = TopSample.take(poll, session.client(), timeout);
             if (!streams.canRedraw()) {
-                // There is no previous sample to compare with.
-                new TopView(sample, null).renderLines(streams, UNLIMITED_WIDTH).forEach(streams.out()::println);
+                TopView.ofFirstSample(sample).renderLines(streams, UNLIMITED_WIDTH).forEach(streams.out()::println);
                 return sample.view().ready() ? 0 : ErrorCode.NO_QUORUM.exitCode();
             }
             Screen screen = new Screen(streams, streams.window());
             TopSample previousSample = null;
             CountDownLatch stopped = new CountDownLatch(1);
-            // Ctrl-C is the normal way to end this command, so it exits with code 0.
-            try (Interrupt interrupt = new Interrupt(stopped::countDown, streams, 0)) {
+            try (Interrupt interrupt = new Interrupt(stopped::countDown, streams, ExitCode.OK)) {
                 do {
                     var unused = screen.pollResize();
                     screen.draw(new TopView(sample, previousSample)

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param previousSample the previous sample, for the rate of changes; null for the first screen
  */
 record TopView(TopSample sample, @Nullable TopSample previousSample) {
+    static TopView ofFirstSample(TopSample sample) {
+        return new TopView(sample, null);
+    }
+
     /**
      * One row of the node table.
      *

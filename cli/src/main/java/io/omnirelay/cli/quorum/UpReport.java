@@ -32,6 +32,10 @@ import java.util.stream.Collectors;
  * @param isNew whether the quorum was just created; only then is importing sample data suggested
  */
 record UpReport(Layout layout, String upCommandLine, boolean isNew, Format format, Streams streams) {
+    static UpReport ofExistingQuorum(Layout layout, String upCommandLine, Format format, Streams streams) {
+        return new UpReport(layout, upCommandLine, false, format, streams);
+    }
+
 
     /** Returns the stream for messages, which is standard error if standard output carries JSON or YAML. */
     PrintStream messageStream() {

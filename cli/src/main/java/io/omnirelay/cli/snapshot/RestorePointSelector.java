@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * restored are preferred. Damaged or skipped files are reported as warnings.
  */
 public final class RestorePointSelector {
+    private static final long NO_REVISION = 0;
     private final BackupFolder folder;
     private final List<SavedHistory> histories;
     private final Consumer<String> notes;
@@ -121,9 +122,9 @@ public final class RestorePointSelector {
                 return Optional.empty();
             }
             // The file's entries begin after the revision historyAfter. If all of them are newer than the time, that
-            // revision is the result, provided that the preceding backup was saved by then. 0 means no revision.
+            // revision is the result, provided that the preceding backup was saved by then.
             long[] lastRevision = {
-                history.startsBefore(file, time) ? file.header().getHistoryAfter() : 0
+                history.startsBefore(file, time) ? file.header().getHistoryAfter() : NO_REVISION
             };
             file.readEntries(entry -> {
                 if (Timestamps.compare(entry.getTime(), time) <= 0) {

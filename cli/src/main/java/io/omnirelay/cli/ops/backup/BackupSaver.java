@@ -62,8 +62,7 @@ public final class BackupSaver {
     /** Writes a full backup to a stream. What has been sent cannot be taken back, so there is only one attempt. */
     public void toStream(PrintStream out) {
         try {
-            // 0: there is no earlier backup whose sequence number this one must exceed.
-            backupStreamer.writeFull(out, Start.ofNewHistory(0));
+            backupStreamer.writeFull(out, Start.ofSingleBackup());
         } catch (RecordScan.ConnectionLostException e) {
             throw e.reason();
         }
@@ -75,7 +74,7 @@ public final class BackupSaver {
         // Delete temporary files that a killed save left behind.
         UnlockedLeftovers.removeBeside(target);
         try (PendingFile pendingFile = PendingFile.forTarget(target)) {
-            writeFull(pendingFile, file.toString(), Start.ofNewHistory(0));
+            writeFull(pendingFile, file.toString(), Start.ofSingleBackup());
             publish(pendingFile, target);
             return BackupFile.open(file);
         } catch (IOException e) {
@@ -135,14 +134,12 @@ public final class BackupSaver {
             // The registry has compacted the audit entries that would link this backup to the last one. Keep the
             // history id anyway: if this happened every time, each backup would start its own history, and none would
             // be pruned.
-            //
-            // The revision -1 selects all retained audit entries.
             streams.err()
                     .println("note: the audit history since the last backup is no longer kept; saving a full backup");
             return writeFull(
                     pendingFile,
                     name,
-                    new Start(clusterHistories.getFirst().id(), -1, ByteString.EMPTY, folder.lastSequence()));
+                    new Start(clusterHistories.getFirst().id(), Start.OLDEST_RETAINED, ByteString.EMPTY, folder.lastSequence()));
         }
         if (!folder.histories().isEmpty()) {
             streams.err()
@@ -183,9 +180,8 @@ public final class BackupSaver {
         List<BackupFile> chain = history.chainFromFull(lastBackup);
         if (chain.isEmpty()) {
             warn(RestorePointSelector.describeProblem(lastBackup) + "; saving a full backup");
-            // A file of the chain is missing or damaged. The revision -1 selects all retained audit entries, which may
-            // fill the gap.
-            return writeFull(pendingFile, name, start.withRevision(-1));
+            // A file of the chain is missing or damaged. The audit entries that are still retained may fill the gap.
+            return writeFull(pendingFile, name, start.withRevision(Start.OLDEST_RETAINED));
         }
         long ageMs = session.clock().nowMs() - chain.getFirst().time().toEpochMilli();
         boolean isFullBackupDue = ageMs < 0 || ageMs >= fullBackupInterval.toMillis() || !lastBackup.hasCurrentFormat();

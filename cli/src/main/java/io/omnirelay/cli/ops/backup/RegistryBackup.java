@@ -44,6 +44,7 @@ import java.util.concurrent.locks.LockSupport;
  * thread-safe.
  */
 final class RegistryBackup {
+    private static final List<String> ALL_KINDS = List.of();
     private final Session session;
     private final AuditWalk auditReader;
     private final RecordScan scan;
@@ -60,14 +61,21 @@ final class RegistryBackup {
      * Where a backup starts.
      *
      * @param historyId identifies the series of backups that it belongs to
-     * @param afterRevision the revision before its first audit entry; negative to start at the oldest retained entry
+     * @param afterRevision the revision before its first audit entry, or {@link #OLDEST_RETAINED}
      * @param hash the audit chain's hash at that revision; empty if unknown
      * @param lastSequence the sequence number of the newest backup in its directory
      */
     record Start(String historyId, long afterRevision, ByteString hash, long lastSequence) {
+        static final long OLDEST_RETAINED = -1;
+
+        /** Starts a backup that is not part of a directory of backups. */
+        static Start ofSingleBackup() {
+            return ofNewHistory(0);
+        }
+
         static Start ofNewHistory(long lastSequence) {
             return new Start(
-                    HexFormat.of().toHexDigits(new SecureRandom().nextInt()), -1, ByteString.EMPTY, lastSequence);
+                    HexFormat.of().toHexDigits(new SecureRandom().nextInt()), OLDEST_RETAINED, ByteString.EMPTY, lastSequence);
         }
 
         static Start after(BackupFile file, long lastSequence) {
@@ -145,8 +153,7 @@ final class RegistryBackup {
                 ? start.withRevision(AuditWalk.revisionBeforeOldest(auditReader.count()))
                 : start;
         recordCount = 0;
-        // The empty list selects all record kinds.
-        try (RecordScan.Records snapshot = scan.open(List.of())) {
+        try (RecordScan.Records snapshot = scan.open(ALL_KINDS)) {
             BackupHeader header = buildHeader(state, snapshot.revision(), effectiveStart)
                     .setFull(true)
                     .build();

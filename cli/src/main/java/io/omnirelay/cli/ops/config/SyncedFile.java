@@ -127,8 +127,8 @@ public final class SyncedFile {
         run("--exec", reload, config, target, "The file is current, but was not reloaded.");
         isReloadDue = false;
         try {
-            // resolveSibling("") is the file's directory. If that is read-only, no marker was created.
-            if (Files.isWritable(target.resolveSibling(""))) {
+            // If the directory is read-only, no marker was created.
+            if (isDirectoryWritable(target)) {
                 Files.deleteIfExists(marker(target));
             }
         } catch (IOException e) {
@@ -141,6 +141,10 @@ public final class SyncedFile {
     /** Returns the path of the empty marker file that records a pending reload across a crash. */
     private static Path marker(Path target) {
         return target.resolveSibling("." + target.getFileName() + ".reload-due");
+    }
+
+    private static boolean isDirectoryWritable(Path file) {
+        return Files.isWritable(file.resolveSibling(""));
     }
 
     private String render(ConfigDocument config) {
@@ -157,7 +161,7 @@ public final class SyncedFile {
     private void replace(ConfigDocument config, Path target, byte[] content, boolean exists)
             throws IOException, InterruptedException {
         // In a container, a mounted file may be writable although its directory is not.
-        boolean isOnlyFileWritable = exists && !Files.isWritable(target.resolveSibling(""));
+        boolean isOnlyFileWritable = exists && !isDirectoryWritable(target);
         // Write the temporary file in the target's directory if possible, so that the check command finds relative
         // includes.
         try (PendingFile pendingFile = isOnlyFileWritable

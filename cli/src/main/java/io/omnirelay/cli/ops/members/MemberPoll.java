@@ -117,13 +117,8 @@ public final class MemberPoll implements AutoCloseable {
             // Call only this node, without retries.
             CallSettings settings = new CallSettings(timeout, endpoint.node(), false);
             Instant sentAt = Instant.now();
-            // The "false" below is NodeStatus.running (a local process that does not respond), which is not checked
-            // here.
             calls.add(client.callAsync(method, GetQuorumStatusRequest.getDefaultInstance(), settings)
-                    .handle((status, failure) -> new NodeStatus(
-                            endpoint.node(),
-                            isConfigured,
-                            false,
+                    .handle((status, failure) -> NodeStatus.polled(endpoint.node(), isConfigured,
                             status,
                             errorDetail(failure),
                             clockOffset(sentAt, status))));

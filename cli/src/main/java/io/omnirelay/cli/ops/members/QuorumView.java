@@ -53,8 +53,27 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
             this(node, isConfigured, false, status, error, null);
         }
 
-        /** Returns a copy with more detail about why the node does not respond. */
-        public NodeStatus withErrorDetail(boolean running, ErrorDetail error, String messageSuffix, String hint) {
+        /** Returns the result of a status call, which cannot tell whether an unresponsive node is running. */
+        static NodeStatus polled(
+                String node,
+                boolean isConfigured,
+                @Nullable GetQuorumStatusResponse status,
+                @Nullable ErrorDetail error,
+                @Nullable ClockOffset clock) {
+            return new NodeStatus(node, isConfigured, false, status, error, clock);
+        }
+
+        /** Returns a copy that explains why the node does not respond although it is running. */
+        public NodeStatus asRunning(ErrorDetail error, String messageSuffix, String hint) {
+            return withErrorDetail(true, error, messageSuffix, hint);
+        }
+
+        /** Returns a copy that explains why the node, which is not known to be running, does not respond. */
+        public NodeStatus asDown(ErrorDetail error, String messageSuffix, String hint) {
+            return withErrorDetail(false, error, messageSuffix, hint);
+        }
+
+        private NodeStatus withErrorDetail(boolean running, ErrorDetail error, String messageSuffix, String hint) {
             ErrorDetail extendedError = error.toBuilder()
                     .setMessage(error.getMessage() + messageSuffix)
                     .setHint(hint)

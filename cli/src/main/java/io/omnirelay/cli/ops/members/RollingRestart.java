@@ -233,13 +233,12 @@ public final class RollingRestart {
             return whyOthersNotServing(view, node);
         }
         try {
-            // The request names no target, so any up-to-date member may take over. The settings mean: any node, with
-            // retries.
+            // The request names no target, so any up-to-date member may take over.
             session.client()
                     .call(
                             QuorumServiceGrpc.getTransferLeadershipMethod(),
                             TransferLeadershipRequest.getDefaultInstance(),
-                            new CallSettings(OTHERS_SERVING_TIMEOUT, null, true));
+                            CallSettings.DEFAULT.withDeadline(OTHERS_SERVING_TIMEOUT));
             return Optional.of("it is transferring leadership");
         } catch (RegistryException e) {
             return Optional.of("its leadership transfer failed: " + e.detail().getMessage());

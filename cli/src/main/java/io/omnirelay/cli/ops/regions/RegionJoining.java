@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.regions;
+import org.jspecify.annotations.Nullable;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -29,6 +30,7 @@ import java.util.Optional;
  * waits until they reach each other. Not thread-safe.
  */
 public final class RegionJoining {
+    private static final @Nullable Duration NO_TIMEOUT = null;
     private final Session primary;
     private final Streams streams;
     private long lastContactNanos;
@@ -85,6 +87,11 @@ public final class RegionJoining {
         return response;
     }
 
+    /** Like {@link #add}, but fails instead of replacing records that the follower already has. */
+    public void addWithoutReplacing(String name, Session followerSession, MutationOptions options) {
+        add(name, followerSession, false, options);
+    }
+
     private static void sendFollowPrimary(
             Session followerSession, Replication replication, boolean replace, MutationOptions options) {
         followerSession.call(
@@ -138,8 +145,7 @@ public final class RegionJoining {
      */
     public void awaitContact(String name, Session followerSession, Duration unreachableTimeout) {
         lastContactNanos = System.nanoTime();
-        // Poll without an overall timeout (null), until the lambda returns empty.
-        new Poller(streams, null).await(() -> {
+        new Poller(streams, NO_TIMEOUT).await(() -> {
             GetReplicationStatusResponse followerStatus = Regions.status(followerSession);
             String primaryName = Regions.currentEpoch(followerStatus.getOwn().getReplication())
                     .getRegion();

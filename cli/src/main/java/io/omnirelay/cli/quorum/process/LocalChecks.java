@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * {@code --check}.
  */
 public final class LocalChecks {
+    private static final String NO_OPTIONS_VARIABLE = "";
     private static final long MIN_FREE_BYTES_DEFAULT = 512L << 20;
     private static final long ELECTION_TIMEOUT_DEFAULT_MS = 1_000;
 
@@ -153,7 +154,6 @@ public final class LocalChecks {
     /** Checks a certificate file of a stopped node. A running node reports its certificates itself. */
     private void checkCertificate(NodeConfig node, String endpoint, String setting) {
         Path file = layout.node(node.node()).resolve(node.settings().getOrDefault(setting, ""));
-        // The last two arguments are the advice for an expiring certificate, and a command that fixes it (none).
         findings.addAll(CertificateFiles.checkLeafCertificate(
                 node.node(),
                 "its certificate for " + endpoint,
@@ -161,8 +161,7 @@ public final class LocalChecks {
                 Files.exists(layout.tls("raft-ca.key"))
                         ? "Start the node, which then gets a new certificate."
                         : "Start the node before the certificate expires, so that it can renew it, or"
-                                + " replace the file.",
-                ""));
+                                + " replace the file."));
     }
 
     /** Probes each disk once, however many nodes have their data on it. */
@@ -246,15 +245,13 @@ public final class LocalChecks {
 
     private static Process startServerCommand(List<String> arguments, String action, Map<String, String> variables)
             throws IOException {
-        // The empty string means that no environment variable supplies extra JVM flags.
         ProcessBuilder builder = new ProcessBuilder(Installation.ofProcess()
                         .command(
                                 Installation.SERVER,
                                 Stream.concat(arguments.stream(), Stream.of(action))
                                         .toList(),
                                 List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"),
-                                "",
-                                variables))
+                                NO_OPTIONS_VARIABLE, variables))
                 .redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().putAll(variables);

@@ -54,27 +54,23 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
         NodeProcess process = new NodeProcess(layout, nodeStatus.node());
         if (lost.nodes().contains(nodeStatus.node())
                 && (!process.hasRunLocally() || process.find().isPresent())) {
-            // The other members report this. The first argument of withErrorDetail says whether the node is running.
-            return nodeStatus.withErrorDetail(true, error, "; it is running, but has lost its data", lost.hint());
+            // The other members report this.
+            return nodeStatus.asRunning(error, "; it is running, but has lost its data", lost.hint());
         }
         if (isCorrupted && (!process.hasRunLocally() || process.find().isPresent())) {
-            return nodeStatus.withErrorDetail(true, error, "; it is running, but its data is corrupted", "");
+            return nodeStatus.asRunning(error, "; it is running, but its data is corrupted", "");
         }
         if (!process.hasRunLocally()) {
             return hasLostFiles(nodeStatus.node())
-                    ? nodeStatus.withErrorDetail(
-                            false, error, "; its files are gone from " + layout.directory(), startHint())
-                    : nodeStatus.withErrorDetail(
-                            false, error, "", nodeStatus.hasTimedOut() ? SILENT_NODE_HINT : REMOTE_NODE_HINT);
+                    ? nodeStatus.asDown(error, "; its files are gone from " + layout.directory(), startHint())
+                    : nodeStatus.asDown(error, "", nodeStatus.hasTimedOut() ? SILENT_NODE_HINT : REMOTE_NODE_HINT);
         }
         if (process.find().isPresent()) {
-            return nodeStatus.withErrorDetail(
-                    true, error, withLogTail("its process is running", process.logTail()), STILL_STARTING_HINT);
+            return nodeStatus.asRunning(error, withLogTail("its process is running", process.logTail()), STILL_STARTING_HINT);
         }
         // A deliberate stop deletes the pid file, whereas a crash leaves it.
         boolean wasStopped = !Files.exists(layout.pid(nodeStatus.node()));
-        return nodeStatus.withErrorDetail(
-                false, error, wasStopped ? "" : withLogTail("its process has exited", process.logTail()), startHint());
+        return nodeStatus.asDown(error, wasStopped ? "" : withLogTail("its process has exited", process.logTail()), startHint());
     }
 
     private String startHint() {
