@@ -29,7 +29,7 @@ public final class CapacityChecks {
                 .forEach(kind -> findings.add(warning(kind)));
         findings.addAll(checkUsage(capacity.getRecordBytes(), "quota for records", "limits.principal-record-bytes-max"));
         findings.addAll(checkUsage(
-                capacity.getJournalBytes(), "quota for audit history per hour", "limits.principal-journal-bytes-per-hour"));
+                capacity.getJournalBytes(), "hourly quota for the journal (change history)", "limits.principal-journal-bytes-per-hour"));
         if (findings.isEmpty()) {
             findings.add(Check.CAPACITY.ok("quorum", "there is room for more records"));
         }

@@ -26,7 +26,6 @@ public final class CertificateFiles {
      * @param subject the certificate's owner
      * @param description the certificate's name in messages
      * @param help the advice to show if the certificate expires soon
-     * @param command the command to suggest as a fix; may be empty
      */
     public static List<Finding> checkLeafCertificate(
             String subject, String description, Path file, String help) {

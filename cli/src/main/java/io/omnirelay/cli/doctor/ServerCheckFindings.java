@@ -13,12 +13,12 @@ public final class ServerCheckFindings {
     private static final Pattern TLS_PROBLEM = Pattern.compile("(?m)^  ((?:tls\\.[a-z.]+|replication): .*)$");
     private static final Pattern SKIPPED_HANDSHAKE = Pattern.compile("(?m)^  note: (.*no TLS handshake was tried.*)$");
 
-    private static final Pattern CHANGED_ADDRESS = Pattern.compile("(?m)^  (?:warning: )?(members: .* stored at .*)$");
+    private static final Pattern CHANGED_ADDRESS = Pattern.compile("(?m)^  (?:warning: )?(members: .*)$");
 
     private ServerCheckFindings() {}
 
-    public static List<Finding> parse(String node, String output) {
-        List<Finding> findings = new ArrayList<>(tlsFindings(node, output));
+    public static List<Finding> parse(String node, String output, int exitCode) {
+        List<Finding> findings = new ArrayList<>(tlsFindings(node, output, exitCode));
         CHANGED_ADDRESS
                 .matcher(output)
                 .results()
@@ -26,7 +26,7 @@ public final class ServerCheckFindings {
         return findings;
     }
 
-    private static List<Finding> tlsFindings(String node, String output) {
+    private static List<Finding> tlsFindings(String node, String output, int exitCode) {
         List<Finding> findings = new ArrayList<>();
         TLS_PROBLEM.matcher(output).results().forEach(line -> findings.add(Check.TLS.warning(node, line.group(1), "")));
         SKIPPED_HANDSHAKE
@@ -37,7 +37,7 @@ public final class ServerCheckFindings {
             return findings;
         }
         return List.of(
-                output.contains("The configuration can be used.")
+                exitCode == 0
                         ? Check.TLS.ok(node, "TLS handshakes succeed with its certificate files")
                         : Check.TLS.unknown(
                                 node,

@@ -21,7 +21,7 @@ class AddressChecksTest {
     void contextWithAFormerMember_isAWarning() {
         assertThat(AddressChecks.checkContext(endpoints("a", "b", "c"), MEMBERS).map(Finding::toLine))
                 .contains(
-                        "client.yaml: it names a, b, c, but the members are b, c, d: update it: omnirelay context refresh");
+                        "client.yaml: it lists a, b, c, but the members are b, c, d." + " Update its endpoints: omnirelay context refresh");
     }
 
     @Test

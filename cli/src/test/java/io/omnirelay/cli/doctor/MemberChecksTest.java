@@ -98,9 +98,9 @@ class MemberChecksTest {
 
         assertThat(warnings(member(1, both, Duration.ZERO), member(2, both, Duration.ZERO)))
                 .containsExactly(
-                        "node-2: its disk (/data) is slow: details",
-                        "node-3: its disk (/data) holds corrupted data (CORRUPTION): details",
-                        "node-4: its disk (/data) is stalled: details");
+                        "node-2: its disk (/data) is slow: details. See docs/operations/disks.md",
+                        "node-3: its disk (/data) holds corrupted data (CORRUPTION): details. See docs/operations/disks.md",
+                        "node-4: its disk (/data) is stalled: details. See docs/operations/disks.md");
     }
 
     private static DiskProblem problem(String node, DiskProblem.Kind kind) {
@@ -145,7 +145,7 @@ class MemberChecksTest {
         GetQuorumStatusResponse.Builder knows = status().setCommittedIndex(50_001)
                 .addMembers(QuorumMember.newBuilder().setNode("node-4").setMembership("listener"));
 
-        assertThat(warnings(knows)).singleElement().asString().startsWith("node-4: no vote yet");
+        assertThat(warnings(knows)).singleElement().asString().startsWith("node-4: not a voting member");
     }
 
     @Test
@@ -153,7 +153,7 @@ class MemberChecksTest {
         assertThat(warnings(status().setVersion("1.1")))
                 .singleElement()
                 .asString()
-                .contains("several versions: 1.0 on node-1; 1.1 on node-2");
+                .contains("the members run different versions: 1.0 on node-1; 1.1 on node-2");
     }
 
     @Test
@@ -165,7 +165,7 @@ class MemberChecksTest {
         assertThat(warnings(member(1, status(), Duration.ofMinutes(5)), member(2, status(), Duration.ofMinutes(5))))
                 .singleElement()
                 .asString()
-                .startsWith("this machine: its clock is 4 min off the members'");
+                .startsWith("this machine: its clock is 4 min off from the members' clocks");
         assertThat(MemberChecks.check(List.of(new MemberFacts("node-1", status().build(), null)), NOW))
                 .anyMatch(finding -> finding.check() == Check.CLOCK && finding.result() == Finding.Result.UNKNOWN);
     }

@@ -71,7 +71,7 @@ record Repairs(Operator operator, Hosts hosts, Clocks clocks, Ledger ledger) {
         assertThatThrownBy(() -> host.restart(clocks)).isInstanceOf(StartupException.class);
         Files.delete(file);
         assertThat(operator.ok("quorum members list")).contains(host.name() + " has no vote: it is being repaired");
-        assertThat(operator.ok("quorum status")).contains("no vote");
+        assertThat(operator.ok("quorum status")).contains("not a voting member");
     }
 
     /** The disk is too full for a second copy, because the node must keep more space free than any disk has. */

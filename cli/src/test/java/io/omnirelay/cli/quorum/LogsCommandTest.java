@@ -40,7 +40,7 @@ class LogsCommandTest {
                 .doesNotContain("\u001b");
         assertThat(logs(" node-1").out()).isEqualTo("a\nb\nc\n");
         assertThat(logs(" --node node-1 --tail 0").out()).isEmpty();
-        assertThat(logs(" node-3").err()).contains("One of node-1, node-2");
+        assertThat(logs(" node-3").err()).contains("Specify one of node-1, node-2");
     }
 
     @Test

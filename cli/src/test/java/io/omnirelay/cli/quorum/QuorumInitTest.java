@@ -36,7 +36,7 @@ class QuorumInitTest {
         Cli.Result made = init("10.0.0.1,10.0.0.2,registry-3", "7000");
 
         assertThat(made.exitCode()).as(made.err()).isZero();
-        assertThat(made.out()).startsWith("Made a new quorum of 3").doesNotContain("mkr_");
+        assertThat(made.out()).startsWith("Created a new quorum of 3").doesNotContain("mkr_");
         Path quorum = directory.resolve("quorum");
         assertThat(ClientContext.load(quorum).endpoints())
                 .extracting(Object::toString)
@@ -119,7 +119,7 @@ class QuorumInitTest {
             delimiter = '|',
             value = {
                 "a,b|7000|2 hosts are not a valid quorum size",
-                "a,b,a|7000|names a host twice",
+                "a,b,a|7000|lists a host twice",
                 "a b|7000|is not a valid host",
                 "a|0|--base-port: 0",
                 "a|65533|--base-port: 65533"

@@ -127,9 +127,9 @@ class QuorumStatusTest {
         assertThat(status.exitCode()).isZero();
         assertThat(rows(status)).containsExactly("node-1 ready", "node-4 ready");
         assertThat(status.out())
-                .contains(context + " still names node-3")
+                .contains(context + " still lists node-3")
                 .contains(context
-                        + " does not name node-4 yet: {node: node-4, host: 127.0.0.1, httpsPort: 0, grpcPort: ");
+                        + " does not list node-4 yet: {node: node-4, host: 127.0.0.1, httpsPort: 0, grpcPort: ");
     }
 
     @Test

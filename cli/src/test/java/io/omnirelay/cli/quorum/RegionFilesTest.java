@@ -52,7 +52,7 @@ class RegionFilesTest {
         Cli.Result result = run("quorum link --data @eu --trust @eu/" + file);
 
         assertThat(result.exitCode()).as(result.err()).isEqualTo(2);
-        assertThat(result.err()).contains(file, "Name the tls/ca.pem");
+        assertThat(result.err()).contains(file, "Set --trust to the tls/ca.pem");
         assertThat(directory.resolve("eu/node-1/tls/link.pem")).doesNotExist();
     }
 

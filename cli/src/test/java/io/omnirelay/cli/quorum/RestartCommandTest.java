@@ -144,7 +144,7 @@ class RestartCommandTest {
 
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.err())
-                .contains("the command failed for node-3: exit code 1", "repeat the command with")
+                .contains("the --exec command failed for node-3: exit code 1", "repeat the command with")
                 .doesNotContain("request id");
         assertThat(restarted()).containsExactly("node-2 on 127.0.0.1");
         String since = Stream.of(failed.err().split("\\s+"))

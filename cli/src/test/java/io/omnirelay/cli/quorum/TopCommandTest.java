@@ -55,9 +55,9 @@ class TopCommandTest {
 
             assertThat(shown.exitCode()).isZero();
             assertThat(shown.out())
-                    .contains("serving, node-1 leads, revision 42\n")
+                    .contains("serving, node-1 is the leader, revision 42\n")
                     .contains("records: 3 peers\n")
-                    .contains("leases: 11 alive, 0 suspect, 4 HELD BY THE GUARD")
+                    .contains("leases: 11 alive, 0 suspect, 4 HELD BY THE MASS-EXPIRY GUARD")
                     .containsPattern("node-1 +ready +leader +2 +5 +6 +3.0 MiB");
         }
     }
@@ -69,7 +69,7 @@ class TopCommandTest {
                     .with("OMNIRELAY_CONTEXT", registry.context().toString())
                     .run("top");
             assertThat(shown.exitCode()).isEqualTo(9);
-            assertThat(shown.out()).startsWith("NOT SERVING, nobody leads");
+            assertThat(shown.out()).startsWith("NOT SERVING, no leader");
         }
     }
 }

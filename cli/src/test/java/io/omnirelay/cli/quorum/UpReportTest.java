@@ -66,7 +66,7 @@ class UpReportTest {
         assertThat(err())
                 .isEqualTo("error: INTERNAL: node-3 exited with code 1:\n  it is so\n"
                         + "hint: The quorum is served by node-1, node-2."
-                        + " After fixing the cause: omnirelay quorum up\n");
+                        + " After fixing the cause, run: omnirelay quorum up\n");
     }
 
     @Test

@@ -236,8 +236,9 @@ public final class LocalChecks {
 
     private void checkTls(String node, List<String> arguments, Map<String, String> variables) {
         try {
-            ServerCheckFindings.parse(node, readOutput(startServerCommand(arguments, "--check", variables)))
-                    .forEach(this::report);
+            Process process = startServerCommand(arguments, "--check", variables);
+            String output = readOutput(process);
+            ServerCheckFindings.parse(node, output, process.onExit().join().exitValue()).forEach(this::report);
         } catch (IOException e) {
             report(Check.TLS.unknown(node, "its configuration could not be checked: " + e.getMessage()));
         }
