@@ -77,7 +77,7 @@ class MachineTest {
                 .isEqualTo(WARNING);
         assertThat(MachineChecks.checkMemory(2_048 * MIB, 1_024 * MIB, 4_000 * MIB)
                         .observation())
-                .contains("may use 3.9 GiB");
+                .contains("may use up to 3.9 GiB");
         assertThat(MachineProbe.maxHeapBytes(List.of("-Xms128m", "-Xmx1g", "-Xmx256m")))
                 .isEqualTo(256 * MIB);
         assertThat(MachineChecks.checkSwap("a", 65 * MIB).result()).isEqualTo(WARNING);
