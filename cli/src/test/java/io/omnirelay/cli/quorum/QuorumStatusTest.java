@@ -161,6 +161,6 @@ class QuorumStatusTest {
         assertThat(rows(status("--node", "node-4"))).containsExactly("node-4 ready");
         Cli.Result refused = status("--node", "node-3");
         assertThat(refused.exitCode()).isEqualTo(2);
-        assertThat(refused.err()).contains("node-3 is not a member", "[node-1, node-4]");
+        assertThat(refused.err()).contains("node-3 is not a member", "one of node-1, node-4.");
     }
 }
