@@ -39,10 +39,7 @@ final class CompletionCommand implements Callable<Integer> {
             case "zsh" -> streams.out().print("autoload -U +X compinit && compinit\n" + script);
             case "powershell" -> streams.out().print(PowerShellCompletion.script(tree));
             default ->
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "no completion for '" + shell + "'",
-                        "Specify bash, zsh or powershell.");
+                throw CommandLineErrors.unsupportedShell(shell);
         }
         return 0;
     }

@@ -65,9 +65,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "2:The command or the request is invalid.",
             "3:Not authenticated, or not allowed.",
             "4:Not found.",
-            "5:It exists already.",
+            "5:Already exists.",
             "6:The current state does not allow the operation.",
-            "7:The revision asked for has been compacted.",
+            "7:The requested revision has been compacted.",
             "8:A limit was exceeded, or the server is overloaded.",
             "9:No leader or no quorum; nothing was changed.",
             "10:The change may have been applied; retry with the same --request-id."
@@ -117,12 +117,7 @@ public final class Main implements HelpPageWriter {
         streams.flush();
         String writeError = out.lossReason();
         if (writeError != null && exitCode == 0) {
-            ErrorDetail detail = RegistryException.detail(
-                            ErrorCode.INTERNAL,
-                            "the output could not be written: " + writeError,
-                            "The command took effect, but part of its output is lost.")
-                    .setApplied(ErrorDetail.Applied.APPLIED_UNSPECIFIED)
-                    .build();
+            ErrorDetail detail = CommandLineErrors.outputLost(writeError);
             exitCode = ErrorPrinter.print(detail, isJson(arguments), streams);
         }
         streams.flush();
@@ -310,12 +305,7 @@ public final class Main implements HelpPageWriter {
                 hint.append(suggestOption(unmatched));
             }
         }
-        hint.append("See ")
-                .append(e.getCommandLine().getCommandSpec().qualifiedName())
-                .append(" --help");
-        ErrorDetail detail = RegistryException.detail(
-                        ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), hint.toString())
-                .build();
+        ErrorDetail detail = CommandLineErrors.usage(e, hint.toString());
         return ErrorPrinter.print(detail, isJson(Arrays.asList(args)), streams);
     }
 
@@ -349,12 +339,7 @@ public final class Main implements HelpPageWriter {
         IOException ioError = e instanceof IOException ioException
                 ? ioException
                 : e instanceof UncheckedIOException unchecked ? unchecked.getCause() : null;
-        ErrorDetail detail = RegistryException.detail(
-                        ErrorCode.INTERNAL,
-                        ioError == null ? "unexpected: " + e : "I/O: " + FileErrors.describe(ioError),
-                        "Set OMNIRELAY_DEBUG=1 to see the stack trace.")
-                .setApplied(ErrorDetail.Applied.APPLIED_UNSPECIFIED)
-                .build();
+        ErrorDetail detail = ioError == null ? CommandLineErrors.unexpected(e) : CommandLineErrors.io(ioError);
         return ErrorPrinter.print(detail, json, streams);
     }
 }

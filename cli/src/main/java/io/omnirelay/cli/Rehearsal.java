@@ -15,7 +15,7 @@ public final class Rehearsal {
             "mesh shards list",
             "mesh clusters list",
             "mesh shards get training shard-1",
-            "mesh peers cordon nobody",
+            "mesh peers cordon no-such-peer",
             "quorum status",
             "mesh lock training -- /bin/sh -c :",
             "mesh run --id training --role training --endpoint http=127.0.0.1:1 -- /bin/sh -c :");

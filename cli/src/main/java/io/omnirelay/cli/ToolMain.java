@@ -21,11 +21,7 @@ public final class ToolMain {
                 return;
             }
         }
-        ErrorDetail missing = RegistryException.detail(
-                        ErrorCode.INVALID_REQUEST,
-                        "omnirelay " + args[0] + " is a test tool, and the test tools are not installed",
-                        "Install the full meshkit-registry package, which includes them; see docs/operations/install.md.")
-                .build();
+        ErrorDetail missing = CommandLineErrors.toolNotInstalled(args[0]);
         Streams streams = Streams.ofProcess();
         int exitCode = ErrorPrinter.print(missing, Main.isJson(List.of(args)), streams);
         streams.flush();

@@ -140,30 +140,8 @@ public record ContextResolver(Path clientYaml, Source source) {
         try (InputStream file = Files.newInputStream(clientYaml)) {
             return clientYaml;
         } catch (IOException e) {
-            throw RegistryException.of(ErrorCode.INVALID_REQUEST, errorMessage(e), hint(), e);
+            throw CommonErrors.unreadableContext(this, e);
         }
-    }
-
-    private String errorMessage(IOException e) {
-        return switch (source) {
-            case OPTION -> clientYaml + " cannot be read: " + FileErrors.reason(e);
-            case ENVIRONMENT -> VARIABLE + ": " + clientYaml + " cannot be read: " + FileErrors.reason(e);
-            case STARTED_LAST ->
-                "the quorum that was started last: " + clientYaml + " cannot be read: " + FileErrors.reason(e);
-            case DEFAULT ->
-                Files.exists(clientYaml)
-                        ? clientYaml + " cannot be read: " + FileErrors.reason(e)
-                        : "no quorum is known";
-        };
-    }
-
-    private String hint() {
-        if (source != Source.DEFAULT) {
-            return "Specify the client.yaml of a quorum, or its directory, or a name from omnirelay context list.";
-        }
-        return Installation.ofProcess().hasServer()
-                ? "Start one with `omnirelay quorum up`, or select one with --context or " + VARIABLE + "."
-                : "Ask its administrator for a credential, and select that with --context or " + VARIABLE + ".";
     }
 
     /** Returns true if both paths refer to the same file, even through different links. */

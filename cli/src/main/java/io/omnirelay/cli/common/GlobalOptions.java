@@ -112,11 +112,7 @@ public final class GlobalOptions {
         try {
             return JsonPathTemplate.parse(output.substring(JSONPATH.length()));
         } catch (IllegalArgumentException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "--output: " + e.getMessage(),
-                    "For example: -o jsonpath='{.peers[*].id}'. The paths are those of -o json.",
-                    e);
+            throw CommonErrors.invalidTemplate(e);
         }
     }
 

@@ -32,10 +32,7 @@ public final class Hosts {
                 return InetAddresses.toAddrString(address);
             }
         }
-        throw RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "'" + host + "' is not a valid host",
-                "Specify a name, an IPv4 address or an IPv6 address that others can call, without a port or a zone.");
+        throw CommonErrors.invalidHost(host);
     }
 
     public static List<String> canonical(List<String> hosts) {

@@ -76,8 +76,7 @@ public final class Masks {
      */
     public FieldMask build() {
         if (paths.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "nothing to update", "Specify at least one field, or --file.");
+            throw CommonErrors.nothingToUpdate();
         }
         return FieldMask.newBuilder().addAllPaths(paths).build();
     }

@@ -86,7 +86,7 @@ public final class Poller {
                 }
                 long waited = now - (timeout == null ? changedNanos : startNanos);
                 if (waited >= (timeout == null ? STALL_TIMEOUT : timeout).toNanos()) {
-                    throw timeoutError(unmetCondition.get(), Duration.ofNanos(waited));
+                    throw timeout == null ? CommonErrors.stalled(unmetCondition.get(), Duration.ofNanos(waited)) : CommonErrors.timedOut(unmetCondition.get(), Duration.ofNanos(waited));
                 }
                 var unused = stopped.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
             }
@@ -108,15 +108,5 @@ public final class Poller {
             String message = "no answer, trying again: " + e.detail().getMessage();
             return Optional.of(new UnmetCondition(message, message));
         }
-    }
-
-    private RegistryException timeoutError(UnmetCondition unmetCondition, Duration waited) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                (timeout == null ? "nothing has changed for " : "not done after ")
-                        + Names.format(Durations.fromMillis(waited.toMillis())) + ": "
-                        + unmetCondition.errorText(),
-                "The operation continues without this command. To wait again, repeat the command, with a longer"
-                        + " --timeout if needed.");
     }
 }

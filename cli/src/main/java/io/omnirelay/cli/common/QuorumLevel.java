@@ -28,8 +28,7 @@ public final class QuorumLevel {
     /** Adds renewable tokens, access to single locks, and filters on the peers that a service or policy selects. */
     private static final int LEVEL_4 = 4;
 
-    private static final String FINALIZE_HINT =
-            "Upgrade all members and finalize the upgrade; see: omnirelay quorum status.";
+    
 
     private QuorumLevel() {}
 
@@ -71,12 +70,7 @@ public final class QuorumLevel {
      */
     public static void requireRestrictionsSupported(Session session, Message message) {
         if (usesLevel4Restriction(message) && isBelow(session, LEVEL_4, false)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "a binding's locks, a service's roles, anyRole, clusters and settings for Envoy, a rebalance"
-                            + " policy's peerRoles, and a cluster's unhealthyFor and cooldown need feature level "
-                            + LEVEL_4,
-                    FINALIZE_HINT);
+            throw CommonErrors.levelTooLowForFields(LEVEL_4);
         }
     }
 
@@ -120,14 +114,11 @@ public final class QuorumLevel {
     }
 
     private static void require(Session session, int level, String optionName) {
-        String requirement = optionName + " needs feature level " + level;
+        
         int currentLevel = currentLevel(session)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        requirement + ", and this credential may not read the quorum's status to check the level",
-                        "Run the command with an administrator's credential."));
+                .orElseThrow(() -> CommonErrors.levelNotReadable(optionName, level));
         if (currentLevel < level) {
-            throw RegistryException.of(ErrorCode.PRECONDITION_FAILED, requirement, FINALIZE_HINT);
+            throw CommonErrors.levelTooLow(optionName, level, currentLevel);
         }
     }
 

@@ -122,7 +122,7 @@ public final class Session implements AutoCloseable {
         }
         streams.err()
                 .println("note: client.yaml "
-                        + (stale ? "names a former member" : "does not name " + String.join(", ", missingNodes))
+                        + (stale ? "lists a former member" : "does not list " + String.join(", ", missingNodes))
                         + ". Update it with: omnirelay context refresh");
         if (!stale && (settings.node() == null || !missingNodes.contains(settings.node()))) {
             return this;

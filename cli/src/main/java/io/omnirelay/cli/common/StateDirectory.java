@@ -80,11 +80,7 @@ public record StateDirectory(Path path) {
                 forgetEndedSessions();
             }
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.INTERNAL,
-                    "cannot write to the state directory " + path + ": " + FileErrors.reason(e),
-                    "Set OMNIRELAY_STATE_DIR to a writable directory.",
-                    e);
+            throw CommonErrors.stateDirectoryNotWritable(path, e);
         }
     }
 

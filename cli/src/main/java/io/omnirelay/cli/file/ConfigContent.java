@@ -1,4 +1,5 @@
 package io.omnirelay.cli.file;
+import io.omnirelay.cli.input.InputErrors;
 import io.omnirelay.cli.input.Encodings;
 import io.omnirelay.cli.input.StructReader;
 
@@ -89,17 +90,10 @@ public final class ConfigContent {
         try (InputStream in = file.equals("-") ? standardInput : Files.newInputStream(Path.of(file))) {
             bytes = in.readNBytes(BYTES_MAX + 1);
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    file + " cannot be read: " + FileErrors.reason(e),
-                    "Specify a text file, or - for standard input.",
-                    e);
+            throw ImportFileErrors.unreadableDocument(file, e);
         }
         if (bytes.length > BYTES_MAX) {
-            throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    file + " is larger than " + (BYTES_MAX >> 20) + " MiB, and a document holds at most 512 KiB",
-                    "Split it into several documents.");
+            throw ImportFileErrors.documentTooLarge(file, BYTES_MAX);
         }
         Charset charset = Encodings.detect(bytes);
         if (!charset.equals(StandardCharsets.UTF_8)) {
@@ -114,7 +108,7 @@ public final class ConfigContent {
         CoderResult result = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true);
         text.flip();
         if (result.isError()) {
-            throw Encodings.malformed(
+            throw InputErrors.wrongEncoding(
                     file, charset, 1 + text.chars().filter(c -> c == '\n').count());
         }
         return text.toString();

@@ -1,4 +1,6 @@
 package io.omnirelay.cli.file;
+import java.util.regex.MatchResult;
+import io.omnirelay.cli.input.InputErrors;
 import io.omnirelay.cli.input.TextFile;
 
 import com.google.gson.JsonArray;
@@ -68,9 +70,7 @@ final class ConsulServices {
                 return Optional.empty();
             }
             if (HCL.matcher(headText).find()) {
-                throw invalid(
-                        file.name() + " is in HCL, and only Consul's JSON can be imported",
-                        "Import what the agent has loaded: curl localhost:8500/v1/agent/services | omnirelay mesh import -");
+                throw ImportFileErrors.hclNotSupported(file.name());
             }
             if (!CONSUL_JSON_START.matcher(headText).find() || !services.add(JsonTrees.parseLenient(fullReader))) {
                 return Optional.empty();
@@ -80,27 +80,18 @@ final class ConsulServices {
                 throw file.readError(codingError);
             }
             Matcher position = Pattern.compile("line \\d+ column \\d+").matcher(String.valueOf(e.getMessage()));
-            throw invalid(
-                    file.name() + " is malformed JSON" + (position.find() ? " at " + position.group() : ""),
-                    "Nothing was sent. Correct the file.");
+            throw ImportFileErrors.malformedJson(file.name(), position.results().findFirst().map(MatchResult::group));
         } catch (IOException e) {
             throw file.readError(e);
         } catch (IllegalStateException | UnsupportedOperationException e) {
-            throw invalid(
-                    file.name() + " has a Consul service with a field of the wrong type",
-                    "Check it with consul validate.");
+            throw ImportFileErrors.wrongFieldType(file.name());
         }
         if (!services.problems.isEmpty()) {
-            throw invalid(
-                    file.name() + ": " + String.join("\n  ", services.problems), "Nothing was sent. Correct the file.");
+            throw InputErrors.invalidContent(file.name(), String.join("\n  ", services.problems));
         }
         notes.accept(file.name() + " has Consul services, which become peers without leases");
         services.notes.forEach(notes);
         return Optional.of(services.peers);
-    }
-
-    private static RegistryException invalid(String message, String hint) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
     }
 
     /** Adds the services in a JSON tree, and returns false if the tree is in none of Consul's formats. */
@@ -175,11 +166,11 @@ final class ConsulServices {
         String unavailableReason = unavailableReason(entry);
         if (!unavailableReason.isEmpty()) {
             notes.add(peer.getId() + " is " + unavailableReason + " in Consul, and is not imported");
-            notes.add("a peer that an earlier import created stays as it is; stop its calls with mesh peers cordon");
+            notes.add("previously imported peers are not changed; to stop traffic to one, run: omnirelay mesh" + " peers cordon ID");
             return;
         }
         if (!(entry.get("Checks") instanceof JsonArray)) {
-            notes.add("the file does not say which instances are healthy, so all become alive; to leave out the"
+            notes.add("the file does not say which instances are healthy, so all are marked alive; to skip the"
                     + " critical ones, import the response of /v1/health/service/NAME");
         }
         String host =
@@ -193,7 +184,7 @@ final class ConsulServices {
             meta.asMap().forEach((key, value) -> peer.getMetaBuilder().putLabels(key, value.getAsString()));
         }
         if (field(service, "check") != null || field(service, "checks") != null) {
-            notes.add("health checks are not imported; omnirelay mesh agent runs such checks");
+            notes.add("health checks are not imported; to run them, use omnirelay mesh agent");
         }
         if (!ids.add(peer.getId())) {
             problems.add("two services have the id " + peer.getId());
@@ -223,7 +214,7 @@ final class ConsulServices {
             return;
         }
         if (host.isEmpty()) {
-            problems.add(peer.getId() + " has no address, so Consul uses its node's, which the file does not name; pass"
+            problems.add(peer.getId() + " has no address, and the file does not contain its node's address; pass"
                     + " --node-address HOST, or import the response of /v1/catalog/service/" + peer.getRole());
             return;
         }

@@ -91,14 +91,8 @@ public final class KeyValueExport {
                 | IllegalStateException
                 | IllegalArgumentException
                 | UnsupportedOperationException e) {
-            String cause = SyntaxErrors.describe(ConfigFormat.CONFIG_FORMAT_JSON, text)
-                    .map(error -> ": " + error)
-                    .orElse("");
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    file + " is not a complete export of " + source + cause,
-                    "Create it with: " + (isEtcd ? "etcdctl get --prefix PREFIX -w json" : "consul kv export PREFIX"),
-                    e);
+            
+            throw ImportFileErrors.malformedExport(file, source, SyntaxErrors.describeJson(text), e);
         }
         return this;
     }
@@ -115,10 +109,7 @@ public final class KeyValueExport {
     private void addEtcdResponse(JsonObject response) {
         required(response, "header");
         if (response.has("more") && response.get("more").getAsBoolean()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    file + " has only some of the keys",
-                    "Export them again without --limit.");
+            throw ImportFileErrors.partialExport(file);
         }
         JsonElement entries = response.has("kvs") ? response.get("kvs") : new JsonArray();
         for (JsonElement element : entries.getAsJsonArray()) {
@@ -201,7 +192,7 @@ public final class KeyValueExport {
             String name = springKey == null ? RecordNames.sanitize(key) : springKey.documentName();
             String conflictingKey = keysByName.putIfAbsent(name, key);
             if (name.isEmpty() || name.length() > NAME_MAX) {
-                problems.add(prefix + key + " does not give a name of 1 to " + NAME_MAX + " characters");
+                problems.add(prefix + key + " cannot be converted to a document name of 1 to " + NAME_MAX + " characters");
             } else if (conflictingKey != null) {
                 problems.add(key + " and " + conflictingKey + " would both be named " + name);
             } else if (springKey == null) {
@@ -237,7 +228,7 @@ public final class KeyValueExport {
                 return;
             }
             if (springKeys.containsKey(key) && SpringConsulKey.formatOf(value) != ConfigFormat.CONFIG_FORMAT_TEXT) {
-                notes.accept(key + " stays one string; import it without --into for the Spring starter to read it");
+                notes.accept(key + " is imported as a single string, which the Spring starter cannot read; to use it with the" + " starter, omit --into");
             }
             if (key.chars().filter(c -> c == '/').count() < DEPTH_MAX) {
                 valuesWithinDepth.put(key, value);
@@ -276,24 +267,17 @@ public final class KeyValueExport {
 
     private void reportProblems(boolean skipInvalid) {
         if (!siblings.isEmpty()) {
-            notes.accept("these only begin like " + prefix + ", and are left out (" + siblings.size() + "): "
+            notes.accept("skipped paths that start with " + prefix + " but are outside that folder (" + siblings.size() + "): "
                     + String.join(
                             ", ", siblings.stream().limit(PROBLEMS_SHOWN_MAX).toList()));
         }
         if (values.isEmpty() && problems.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    file + " has no keys" + (prefix.isEmpty() ? "" : " under " + prefix),
-                    "Check the prefix, and the credential that made the export.");
+            throw ImportFileErrors.noKeys(file, prefix);
         }
         if (skipInvalid) {
             problems.forEach(problem -> notes.accept(problem + "; it is skipped"));
         } else if (!problems.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    file + " has keys that cannot be imported (" + problems.size() + "):\n  "
-                            + String.join("\n  ", problems.subList(0, Math.min(problems.size(), PROBLEMS_SHOWN_MAX))),
-                    "Nothing was sent. Select other keys with --prefix, or leave these out with --skip-invalid.");
+            throw ImportFileErrors.invalidKeys(file, problems, PROBLEMS_SHOWN_MAX);
         }
     }
 }

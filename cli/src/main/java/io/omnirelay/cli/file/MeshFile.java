@@ -151,10 +151,7 @@ public final class MeshFile implements Records {
 
     private void check(Consumer<String> notes) {
         if (text.isTruncated(FIRST_LINE, LAST_LINE)) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    text.name() + " is cut off: it is an export without its last line, " + LAST_LINE,
-                    "Nothing was sent. Use a complete export; to import this file anyway, remove its first line.");
+            throw ImportFileErrors.truncatedExport(text.name());
         }
         Faults errors = new Faults(text.name());
         Map<RecordAdapter, Map<String, Integer>> lineNumbersByKind = new HashMap<>();
@@ -168,7 +165,7 @@ public final class MeshFile implements Records {
             if (name.isEmpty() || name.startsWith("/") || name.endsWith("/")) {
                 errors.add(recordNode, path, kind.idFieldName() + " is missing");
             } else if (earlierLine != null) {
-                errors.add(recordNode, path, "'" + name + "' is already on line " + earlierLine);
+                errors.add(recordNode, path, "'" + name + "' is already defined on line " + earlierLine);
             }
             if (kind == RecordAdapters.CLUSTER) {
                 clusters.add(record);
@@ -209,7 +206,7 @@ public final class MeshFile implements Records {
         for (NodeTuple entry : mapping.getValue()) {
             String key = MessageReader.key(entry);
             if (entriesByKey.put(key, entry) != null) {
-                errors.add(entry.getKeyNode(), key, "given twice");
+                errors.add(entry.getKeyNode(), key, "duplicate key");
             }
         }
         requireValue(errors, mapping, entriesByKey.remove("apiVersion"), "apiVersion", API_VERSION);

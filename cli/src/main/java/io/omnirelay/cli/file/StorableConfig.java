@@ -34,7 +34,7 @@ public final class StorableConfig {
             ConfigValues.checkSyntax("config " + config.getName(), config.getText());
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.LIMIT_EXCEEDED) {
-                notes.accept(e.detail().getMessage() + "; it becomes plain text");
+                notes.accept(e.detail().getMessage() + "; it is imported as plain text");
                 return config.toBuilder()
                         .setText(config.getText().toBuilder().setFormat(ConfigFormat.CONFIG_FORMAT_TEXT))
                         .build();
@@ -46,7 +46,7 @@ public final class StorableConfig {
     /** Converts a structured document to a JSON text document with the same values. */
     public static ConfigDocument asJsonText(ConfigDocument config, Consumer<String> notes) {
         notes.accept("config " + config.getName()
-                + " is nested too deeply for a structured document; it becomes a text in the format json");
+                + " is nested too deeply for a structured document; it is imported as JSON text");
         return config.toBuilder()
                 .clearDocument()
                 .setText(ConfigText.newBuilder()

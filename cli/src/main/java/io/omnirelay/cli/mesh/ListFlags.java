@@ -11,7 +11,7 @@ public final class ListFlags {
     @Option(
             names = "--page-size",
             paramLabel = "N",
-            description = "Records per request, 1–500. Default: ${DEFAULT-VALUE}.")
+            description = "Records per request, 1 to 500. Default: ${DEFAULT-VALUE}.")
     int pageSize = 500;
 
     /** Returns the page size, reduced to {@code --limit} if that is smaller. */

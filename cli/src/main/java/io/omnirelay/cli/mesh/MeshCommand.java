@@ -145,11 +145,11 @@ public final class MeshCommand {
      */
     public <E extends Message> int watch(Message list, WatchedKind<E> watchedKind, ListFlags flags) {
         if (flags.limit != Long.MAX_VALUE) {
-            throw OptionValues.invalid("--limit", Long.toString(flags.limit), "either --limit or --watch");
+            throw OptionValues.conflict("--limit", "--watch");
         }
         FieldDescriptor orderByField = list.getDescriptorForType().findFieldByName("order_by");
         if (orderByField != null && !list.getField(orderByField).equals("")) {
-            throw OptionValues.invalid("--sort", list.getField(orderByField).toString(), "either --sort or --watch");
+            throw OptionValues.conflict("--sort", "--watch");
         }
         WatchView view = global.format() != Format.TABLE
                 ? new LineView(streams, global.format())

@@ -44,7 +44,7 @@ public final class MutationFlags {
     @Option(
             names = "--approval",
             paramLabel = "ID",
-            description = "Make the change under this granted approval. The rest of the command must match the"
+            description = "Apply the change with this granted approval. The rest of the command must match the"
                     + " approval request.")
     public String approval = "";
 

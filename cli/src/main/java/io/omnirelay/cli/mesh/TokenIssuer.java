@@ -52,8 +52,7 @@ public record TokenIssuer<R extends Message>(
      */
     public static void checkOptions(boolean secretOnly, MutationFlags flags) {
         if (secretOnly && flags.changesNothing()) {
-            throw OptionValues.invalid(
-                    "--secret-only", "true", "--secret-only without --dry-run and --request-approval");
+            throw OptionValues.conflict("--secret-only", flags.dryRun ? "--dry-run" : "--request-approval");
         }
     }
 
@@ -63,7 +62,7 @@ public record TokenIssuer<R extends Message>(
             if (secret.apply(response).isEmpty()) {
                 throw RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        description.apply(response) + " was issued before, and its secret is not shown again",
+                        description.apply(response) + " was issued by an earlier request, and its secret is not shown again",
                         "Revoke it and issue another.");
             }
             mesh.streams().out().println(secret.apply(response));
@@ -80,7 +79,7 @@ public record TokenIssuer<R extends Message>(
             }
             throw new RegistryException(RegistryException.detail(
                             ErrorCode.INTERNAL,
-                            "the secret could not be written, so " + description.apply(response) + " was revoked again",
+                            "the secret could not be written, so " + description.apply(response) + " was revoked",
                             "Fix the output destination, then issue another.")
                     .setApplied(Applied.APPLIED_NO)
                     .build());
@@ -98,7 +97,7 @@ public record TokenIssuer<R extends Message>(
             mesh.streams()
                     .err()
                     .println("note: " + description.apply(response)
-                            + " was issued before, and its secret is not shown again: revoke it and issue another");
+                            + " was issued by an earlier request, and its secret is not shown again: revoke it and issue" + " another");
         }
     }
 }

@@ -80,10 +80,10 @@ final class Anchors {
             return cachedSize;
         }
         if (ancestors.put(node, true) != null) {
-            fail(node, "refers to itself");
+            fail(node, "this value refers to itself through an alias");
         }
         if (ancestors.size() > RECURSION_MAX) {
-            fail(node, "is reached through more than " + RECURSION_MAX + " levels of aliases");
+            fail(node, "this value is reached through more than " + RECURSION_MAX + " levels of aliases");
         }
         long nodes = 1;
         long chars = node instanceof ScalarNode scalar ? scalar.getValue().length() : 0;
@@ -93,10 +93,10 @@ final class Anchors {
             chars += size.chars();
         }
         if (nodes > NODES_MAX) {
-            fail(node, "has more than " + NODES_MAX + " values after expanding its aliases");
+            fail(node, "this entry has more than " + NODES_MAX + " values after expanding its aliases");
         }
         if (chars > ADDED_CHARS_MAX + input.count()) {
-            fail(node, "has more than " + ADDED_CHARS_MAX + " characters after expanding its aliases");
+            fail(node, "this entry has more than " + ADDED_CHARS_MAX + " characters after expanding its aliases");
         }
         if (node instanceof MappingNode mapping) {
             merge(mapping);
@@ -106,7 +106,7 @@ final class Anchors {
             height = Math.max(height, expand(child).height() + 1);
         }
         if (height > 2 * YamlText.DEPTH_MAX) {
-            fail(node, "is more than " + 2 * YamlText.DEPTH_MAX + " levels deep after expanding its aliases");
+            fail(node, "this value is more than " + 2 * YamlText.DEPTH_MAX + " levels deep after expanding its aliases");
         }
         ancestors.remove(node);
         Size size = new Size(nodes, chars, height);
@@ -166,7 +166,7 @@ final class Anchors {
                 && sequence.getValue().stream().allMatch(MappingNode.class::isInstance)) {
             sequence.getValue().forEach(item -> entries.addAll(((MappingNode) item).getValue()));
         } else {
-            errors.add(node, "<<", "must be a mapping, or a list of them");
+            errors.add(node, "<<", "must be a mapping or a list of mappings");
         }
         return entries;
     }

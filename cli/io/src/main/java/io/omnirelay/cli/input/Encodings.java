@@ -66,13 +66,4 @@ public final class Encodings {
         }
         return line;
     }
-
-    public static RegistryException malformed(String file, Charset charset, long line) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                file + " is not valid " + charset + " in line " + line,
-                "Find out its encoding, such as windows-1252, windows-1251, gbk or shift_jis, and convert it with"
-                        + " iconv -f ENCODING -t utf-8. Check that line afterwards, because a wrong encoding garbles"
-                        + " the text without an error.");
-    }
 }

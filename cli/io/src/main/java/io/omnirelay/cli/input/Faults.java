@@ -85,15 +85,10 @@ public final class Faults {
     RegistryException asException() {
         List<String> texts =
                 firstFaults.stream().sorted(BY_POSITION).map(Fault::text).toList();
-        String message = file + ": ";
-        if (texts.size() == 1) {
-            message += texts.get(0);
-        } else {
-            message += count + " errors:\n  " + String.join("\n  ", texts);
-        }
+        String problems = texts.size() == 1 ? texts.get(0) : count + " errors:\n  " + String.join("\n  ", texts);
         if (count > SHOWN_MAX) {
-            message += "\n  … and " + (count - SHOWN_MAX) + " more";
+            problems += "\n  and " + (count - SHOWN_MAX) + " more";
         }
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, "Nothing was sent. Correct the file.");
+        return InputErrors.invalidContent(file, problems);
     }
 }

@@ -75,7 +75,7 @@ public final class MessageReader {
             if (field == null) {
                 faults.addUnknownField(entry.getKeyNode(), fieldPath, name, fieldNames(target));
             } else if (!seenNames.add(field.getJsonName())) {
-                faults.add(entry.getKeyNode(), fieldPath, "given twice");
+                faults.add(entry.getKeyNode(), fieldPath, "duplicate key");
             } else {
                 readField(entry.getValueNode(), fieldPath, field, target);
             }
@@ -140,7 +140,7 @@ public final class MessageReader {
             String name = key(entry);
             String entryPath = Faults.childPath(path, name);
             if (!seenNames.add(name)) {
-                faults.add(entry.getKeyNode(), entryPath, "given twice");
+                faults.add(entry.getKeyNode(), entryPath, "duplicate key");
                 continue;
             }
             Message.Builder pair = target.newBuilderForField(field);
@@ -160,7 +160,7 @@ public final class MessageReader {
             return readMessage(node, path, field, parent);
         }
         if (!(node instanceof ScalarNode scalar)) {
-            faults.add(node, path, "must be a single value");
+            faults.add(node, path, "must be a single value, not a list or a mapping");
             return null;
         }
         if (isNull(node)) {

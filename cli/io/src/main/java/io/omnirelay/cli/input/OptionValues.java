@@ -56,4 +56,20 @@ public final class OptionValues {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST, option + ": '" + value + "' is not valid", "Specify " + expectation + ".");
     }
+
+    /** Returns the error for two options that exclude each other. */
+    public static RegistryException conflict(String first, String second) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                first + " and " + second + " cannot be used together",
+                "Specify either " + first + " or " + second + ".");
+    }
+
+    /** Returns the error for an option that is valid only together with another one. */
+    public static RegistryException requires(String option, String requiredOption) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                option + " requires " + requiredOption,
+                "Specify " + requiredOption + " as well, or omit " + option + ".");
+    }
 }

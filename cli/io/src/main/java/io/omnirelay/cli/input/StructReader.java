@@ -80,7 +80,7 @@ public final class StructReader {
             String name = MessageReader.key(entry);
             String fieldPath = Faults.childPath(path, name);
             if (struct.containsFields(name)) {
-                faults.add(entry.getKeyNode(), fieldPath, "given twice");
+                faults.add(entry.getKeyNode(), fieldPath, "duplicate key");
             }
             struct.putFields(name, readValue(entry.getValueNode(), fieldPath));
         }

@@ -1,46 +1,67 @@
 package io.omnirelay.cli.input;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.meshkit.client.ConfigValues;
-import io.meshkit.v1.ConfigFormat;
-import io.meshkit.v1.ConfigText;
+import io.omnirelay.transport.internal.formats.JsonTrees;
+import io.omnirelay.transport.internal.formats.TextLimits;
+import io.omnirelay.transport.internal.formats.YamlCheck;
+import java.io.EOFException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Describes YAML and JSON syntax errors in input files, by reusing the syntax checker for config documents. */
+/** Describes YAML and JSON syntax errors in input files, by reusing the syntax checkers for config documents. */
 public final class SyntaxErrors {
-    private static final Pattern POSITION_AND_CAUSE = Pattern.compile("(?s)(line \\d+, column \\d+: )(.*)");
+    /** Matches strings too, so that slashes inside them are skipped. */
+    private static final Pattern STRING_OR_COMMENT =
+            Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?|(?<comment>//|/\\*)");
 
     private SyntaxErrors() {}
 
     /** Returns the position and cause of the first error, or empty if the text is valid or too large to check. */
-    public static Optional<String> describe(ConfigFormat format, String text) {
-        try {
-            ConfigValues.checkSyntax(
-                    "",
-                    ConfigText.newBuilder().setFormat(format).setContent(text).build());
-            return Optional.empty();
-        } catch (RegistryException e) {
-            Matcher error = POSITION_AND_CAUSE.matcher(e.detail().getMessage());
-            return e.code() == ErrorCode.INVALID_REQUEST && error.find()
-                    ? Optional.of(error.group(1) + "malformed: " + error.group(2))
-                    : Optional.empty();
-        }
+    public static Optional<String> describeJson(String text) {
+        return firstError(JsonTrees::check, text);
     }
 
-    static RegistryException invalidFile(String file, String error) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, file + ": " + error, "Nothing was sent. Correct the file.");
+    /** As {@link #describeJson}, for YAML. */
+    static Optional<String> describeYaml(String text) {
+        return firstError(YamlCheck::check, text);
+    }
+
+    private static Optional<String> firstError(Consumer<String> checker, String text) {
+        try {
+            checker.accept(text.startsWith("\uFEFF") ? text.substring(1) : text);
+            return Optional.empty();
+        } catch (TextLimits.ExceededException e) {
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
     }
 
     /** Rejects JSON with // comments, which the YAML parser would silently read as part of a key or value. */
     static void rejectJsonComments(String file, String text) {
-        String error = describe(ConfigFormat.CONFIG_FORMAT_JSON, text).orElse("");
-        // ConfigValues.checkSyntax uses these words when it finds such a comment.
-        if (error.contains("comments with //")) {
-            throw invalidFile(file, error);
+        Optional<String> error = isJsonUpToComment(text) ? describeJson(text) : Optional.empty();
+        if (error.isPresent()) {
+            throw InputErrors.malformed(file, error.get());
+        }
+    }
+
+    private static boolean isJsonUpToComment(String text) {
+        Matcher token = STRING_OR_COMMENT.matcher(text);
+        while (token.find()) {
+            if (token.group("comment") != null) {
+                return isJsonPrefix(text.substring(0, token.start()));
+            }
+        }
+        return false;
+    }
+
+    private static boolean isJsonPrefix(String text) {
+        try {
+            JsonTrees.check(text);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return e.getCause() instanceof EOFException;
         }
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * copied to a temporary file, which {@link #close} deletes. UTF-8, UTF-16 and UTF-32 are detected.
  */
 public final class TextFile implements AutoCloseable {
-    private static final String HINT = "Specify a YAML or JSON file, or - for standard input.";
+    
     private static final int SMALL_BYTES_MAX = 2 << 20;
 
     private final String name;
@@ -53,7 +53,7 @@ public final class TextFile implements AutoCloseable {
                 return copyToTemporaryFile(name, pipe);
             }
         } catch (IOException e) {
-            throw readError(name, e);
+            throw InputErrors.unreadable(name, e);
         }
     }
 
@@ -110,20 +110,15 @@ public final class TextFile implements AutoCloseable {
     /** Converts a read failure to an error for the user, with the line number if the encoding is the cause. */
     public RegistryException readError(IOException cause) {
         if (!(cause instanceof CharacterCodingException)) {
-            return readError(name, cause);
+            return InputErrors.unreadable(name, cause);
         }
         try (InputStream headStream = Files.newInputStream(path);
                 InputStream fullStream = Files.newInputStream(path)) {
             Charset charset = Encodings.detect(headStream.readNBytes(Encodings.HEAD_BYTES));
-            return Encodings.malformed(name, charset, Encodings.malformedLine(fullStream, charset));
+            return InputErrors.wrongEncoding(name, charset, Encodings.malformedLine(fullStream, charset));
         } catch (IOException e) {
-            return readError(name, e);
+            return InputErrors.unreadable(name, e);
         }
-    }
-
-    private static RegistryException readError(String name, IOException cause) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, name + " cannot be read: " + FileErrors.reason(cause), HINT, cause);
     }
 
     /** Returns the whole text for diagnosing syntax errors, or "" if the file is too large. */

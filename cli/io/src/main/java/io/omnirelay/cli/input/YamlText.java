@@ -46,10 +46,7 @@ public final class YamlText {
             for (int count = reader.read(buffer); count >= 0; count = reader.read(buffer)) {
                 content.append(buffer, 0, count);
                 if (content.length() > BYTES_MAX) {
-                    throw RegistryException.of(
-                            ErrorCode.INVALID_REQUEST,
-                            file + " is larger than " + (BYTES_MAX >> 20) + " MiB",
-                            "For a file of records, use omnirelay mesh import, which has no size limit.");
+                    throw InputErrors.tooLarge(file, BYTES_MAX);
                 }
             }
             return content.toString();
@@ -142,7 +139,7 @@ public final class YamlText {
 
     private static Node requireNonEmpty(String file, @Nullable Node tree) {
         if (tree == null) {
-            throw RegistryException.of(ErrorCode.INVALID_REQUEST, file + " is empty", "");
+            throw InputErrors.empty(file);
         }
         return tree;
     }
@@ -153,13 +150,13 @@ public final class YamlText {
      * @param text the file's content, or empty if it is too large to read again
      */
     private static RegistryException malformed(String file, String text, YAMLException error) {
-        Optional<String> diagnosis = SyntaxErrors.describe(ConfigFormat.CONFIG_FORMAT_YAML, text);
+        Optional<String> diagnosis = SyntaxErrors.describeYaml(text);
         if (diagnosis.isEmpty() && error instanceof MarkedYAMLException markedError) {
             Faults faults = new Faults(file);
             faults.add(markedError.getProblemMark(), "", "malformed: " + problem(markedError));
             return faults.asException();
         }
-        return SyntaxErrors.invalidFile(file, diagnosis.orElse("malformed: " + error.getMessage()));
+        return InputErrors.malformed(file, diagnosis.orElse(String.valueOf(error.getMessage())));
     }
 
     private static String problem(MarkedYAMLException e) {

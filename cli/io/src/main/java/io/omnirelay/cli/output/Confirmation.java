@@ -20,10 +20,7 @@ public final class Confirmation {
      */
     public static void require(String verb, String name, Streams streams) {
         if (!streams.inTerminal()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "not confirmed: " + verb + " " + name,
-                    "There is no terminal to prompt on: confirm with --yes, or preview with --dry-run.");
+            throw OutputErrors.confirmationNeedsTerminal(verb, name);
         }
         streams.err().print("Type " + name + " to " + verb + " it: ");
         streams.flush();
@@ -34,8 +31,7 @@ public final class Confirmation {
             throw new UncheckedIOException(e);
         }
         if (answer == null || !answer.strip().equals(name)) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "not confirmed: " + verb + " " + name, "Nothing was changed.");
+            throw OutputErrors.notConfirmed(verb, name);
         }
     }
 }

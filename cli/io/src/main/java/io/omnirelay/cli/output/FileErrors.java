@@ -22,7 +22,7 @@ public final class FileErrors {
             case AccessDeniedException denied -> "permission denied";
             case NotDirectoryException file -> "not a directory";
             case DirectoryNotEmptyException notEmpty -> "the directory is not empty";
-            case FileAlreadyExistsException alreadyExists -> "it exists already";
+            case FileAlreadyExistsException alreadyExists -> "the file already exists";
             case FileSystemLoopException loop -> "too many levels of symbolic links";
             case FileSystemException fileSystemError -> fileSystemError.getReason();
             case FileNotFoundException notFound -> parenthesizedPart(notFound.getMessage());

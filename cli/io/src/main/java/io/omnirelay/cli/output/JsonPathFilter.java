@@ -95,11 +95,7 @@ final class JsonPathFilter {
         try {
             return condition.test(item, scope);
         } catch (JsonPathException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "--output: " + text + " cannot be evaluated: " + e.getMessage(),
-                    "The command itself has run. See its whole output with -o json.",
-                    e);
+            throw OutputErrors.filterFailed(text, e);
         }
     }
 

@@ -51,10 +51,10 @@ final class JsonPathQuery {
     JsonPathQuery(String expression) {
         this.expression = expression;
         if (expression.length() > CHARS_MAX) {
-            throw new IllegalArgumentException("a path may have " + CHARS_MAX + " characters");
+            throw new IllegalArgumentException("a path may have at most " + CHARS_MAX + " characters");
         }
         if (!expression.matches("(?s)[$@.\\[].*")) {
-            throw new IllegalArgumentException("{" + expression + "} is not a path, which begins with a dot");
+            throw new IllegalArgumentException("{" + expression + "} is not a path; a path must begin with a dot");
         }
         String path = expression.replaceFirst("^[$@]", "").replaceFirst("^\\.$", "");
         Matcher step = STEP.matcher(path);
@@ -114,7 +114,7 @@ final class JsonPathQuery {
         int to = intGroup(parts, "to", Integer.MAX_VALUE);
         int step = intGroup(parts, "step", 1);
         if (step <= 0) {
-            throw new IllegalArgumentException(expression + " has a slice that does not run forward");
+            throw new IllegalArgumentException(expression + " has a slice whose step is not positive");
         }
         return (value, scope) -> value instanceof JsonArray items
                 ? IntStream.iterate(clampIndex(items, from), i -> i < clampIndex(items, to), i -> i + step)

@@ -153,10 +153,7 @@ public final class JsonPathTemplate {
         private void spend(long work) {
             workLeft -= work;
             if (workLeft < 0) {
-                throw RegistryException.of(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "the JSONPath template expands too far",
-                        "Nest fewer ranges, or use -o json with jq.");
+                throw OutputErrors.templateTooExpensive();
             }
         }
     }

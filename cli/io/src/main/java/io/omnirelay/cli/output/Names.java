@@ -79,10 +79,7 @@ public final class Names {
                 return value;
             }
         }
-        throw RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "'" + text + "' is not a valid " + type.getName(),
-                "One of: " + String.join(", ", shortNames(type)) + ".");
+        throw OutputErrors.unknownEnumValue(text, type.getName(), shortNames(type));
     }
 
     /** Formats a time in UTC to the second, or returns "" if it is unset. */

@@ -57,11 +57,7 @@ public final class OutputFile {
 
     /** Returns the error for a file that could not be replaced. */
     public static RegistryException writeError(String name, IOException e) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "cannot write " + name + ": " + FileErrors.reason(e),
-                "What was there before is unchanged.",
-                e);
+        return OutputErrors.writeFailed(name, e);
     }
 
     /** Returns the permissions of a regular file, or empty if there is none at this path. */
@@ -105,13 +101,9 @@ public final class OutputFile {
                 throw e;
             }
         } catch (FileAlreadyExistsException e) {
-            throw RegistryException.of(ErrorCode.ALREADY_EXISTS, file + " exists already", "Specify a new file.", e);
+            throw OutputErrors.fileExists(file, e);
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "cannot write " + file + ": " + FileErrors.reason(e),
-                    "Specify another file.",
-                    e);
+            throw OutputErrors.createFailed(file, e);
         }
     }
 

@@ -26,7 +26,7 @@ public final class Platform {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     feature + " needs Linux or macOS",
-                    "On Windows, run it in WSL, the Windows Subsystem for Linux. To install that: wsl --install");
+                    "On Windows, run it in WSL, the Windows Subsystem for Linux. To install WSL, run: wsl --install");
         }
     }
 }

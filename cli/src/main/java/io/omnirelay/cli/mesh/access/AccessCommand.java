@@ -143,10 +143,7 @@ public final class AccessCommand {
                     List<String> groups,
             @Mixin Target target) {
         if (groups != null && principal == null) {
-            throw OptionValues.invalid(
-                    "--group",
-                    String.join(",", groups),
-                    "--principal with --group; your own groups come from your credential");
+            throw OptionValues.requires("--group", "--principal");
         }
         CanIRequest request = target.toRequest(rpc)
                 .setPrincipal(Texts.orEmpty(principal))

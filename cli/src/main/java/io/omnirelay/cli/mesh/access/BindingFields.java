@@ -104,7 +104,7 @@ final class BindingFields {
      */
     Binding toBinding(Streams streams, RegistryClock clock) {
         if (principal != null && group != null) {
-            throw OptionValues.invalid("--group", group, "either --principal or --group");
+            throw OptionValues.conflict("--principal", "--group");
         }
         Binding.Builder binding = Binding.newBuilder();
         Texts.merge(file, binding, streams);

@@ -187,7 +187,7 @@ final class PrincipalAccess {
     private static boolean isAllowed(Session session, Binding binding, CanIRequest checkRequest) {
         CanIRequest.Builder request = checkRequest.toBuilder();
         if (binding.hasGroup()) {
-            request.setPrincipal("somebody of " + binding.getGroup()).addGroups(binding.getGroup());
+            request.setPrincipal("a member of " + binding.getGroup()).addGroups(binding.getGroup());
         } else {
             request.setPrincipal(binding.getPrincipal());
         }

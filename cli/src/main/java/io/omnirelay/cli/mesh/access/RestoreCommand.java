@@ -67,10 +67,7 @@ public final class RestoreCommand implements Callable<Integer> {
         Path requestFile = accessFile.toAbsolutePath().resolveSibling(accessFile.getFileName() + ".restore");
         try {
             if (directory == null || !Files.isDirectory(directory)) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "there is no directory for " + accessFile,
-                        "Specify the file set as access.file in the node's server.yaml.");
+                throw AccessErrors.accessDirectoryMissing(accessFile);
             }
             Mapping adminEntry = Mapping.of("name", YamlWriter.quoted(principal))
                     .with("scopes", List.of("mesh.admin"))
@@ -83,19 +80,10 @@ public final class RestoreCommand implements Callable<Integer> {
             Files.deleteIfExists(rejectionMarker);
             if (!awaitConsumed(requestFile, waitMs) || Files.exists(rejectionMarker)) {
                 Files.deleteIfExists(requestFile);
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "no leader has read " + requestFile + " within "
-                                + Duration.ofMillis(waitMs).toSeconds() + " s",
-                        "Run this on the leader's machine, or on each machine in turn. If a node rejected the file, its"
-                                + " log says why.");
+                throw AccessErrors.restoreNotAccepted(requestFile, Duration.ofMillis(waitMs));
             }
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "cannot write " + requestFile + ": " + e,
-                    "Run it as the user who runs the node, or as root.",
-                    e);
+            throw AccessErrors.restoreRequestNotWritable(requestFile, e);
         }
         access.mesh.streams().out().println(principal + " is an administrator. Its token, shown this once: " + token);
         return 0;

@@ -97,7 +97,7 @@ public final class RolesCommand {
             role.getMetaBuilder().putAllLabels(labels);
         }
         if (role.getPermissionsCount() == 0) {
-            throw OptionValues.invalid("NAME", name, "at least one --permission, or a --file with permissions");
+            throw AccessErrors.roleWithoutPermissions(name);
         }
         return access.mesh.mutate(
                 AccessServiceGrpc.getPutRoleMethod(),

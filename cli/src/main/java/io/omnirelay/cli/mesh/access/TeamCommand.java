@@ -196,7 +196,7 @@ public final class TeamCommand implements Callable<Integer> {
                                 .setId(response.getToken().getId())
                                 .build(),
                         TokenIssuer.REVOKE_OPTIONS);
-                throw writeError(e);
+                throw AccessErrors.contextNotWritable(directory, e);
             }
             accessCommand
                     .mesh
@@ -253,7 +253,7 @@ public final class TeamCommand implements Callable<Integer> {
                     adminContext.transport());
             SecretFiles.write(target.resolve("client.yaml"), teamContext.toYaml(target));
         } catch (IOException e) {
-            throw writeError(e);
+            throw AccessErrors.contextNotWritable(directory, e);
         }
     }
 
@@ -268,14 +268,6 @@ public final class TeamCommand implements Callable<Integer> {
         }
     }
 
-    private RegistryException writeError(IOException e) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "cannot write to " + directory + ": " + e,
-                "Specify a directory that you can write to.",
-                e);
-    }
-
     private boolean isApplication() {
         return accessKind == AccessKind.worker || accessKind == AccessKind.service;
     }
@@ -284,34 +276,26 @@ public final class TeamCommand implements Callable<Integer> {
         boolean onlyLocks =
                 scope.locks != null && scope.namespaces == null && scope.clusters == null && scope.configs == null;
         if (accessKind == null && !onlyLocks) {
-            throw usageError(
-                    "--as is missing", "Specify the kind of access with --as, or grant only locks with --lock.");
+            throw AccessErrors.accessKindMissing();
         }
         if (accessKind == AccessKind.auditor && scope.locks != null) {
-            throw usageError("--as auditor takes no --lock", "To let the team see who holds a lock, use --as reader.");
+            throw AccessErrors.auditorWithLock();
         }
         if (!isApplication() && (peerRoles != null || discoverableRoles != null)) {
-            throw usageError("--role and --calls are for --as service and --as worker", "Remove these options.");
+            throw AccessErrors.rolesWithoutApplication();
         }
         if (accessKind == AccessKind.worker && scope.namespaces == null) {
-            throw usageError("--as worker needs --namespace", "Specify the namespace whose shards the worker owns.");
+            throw AccessErrors.workerWithoutNamespace();
         }
         if (accessKind == AccessKind.service && peerRoles == null) {
-            throw usageError("--as service needs --role", "Specify the peer role in which the service registers.");
+            throw AccessErrors.serviceWithoutRole();
         }
         if (accessKind == AccessKind.service && scope.namespaces != null) {
-            throw usageError(
-                    "--as service takes no --namespace", "For a service that owns shards, use --as worker --role.");
+            throw AccessErrors.serviceWithNamespace();
         }
         if (isApplication() && scope.clusters != null) {
-            throw usageError(
-                    "--as " + accessKind + " takes no --cluster",
-                    "For finer control, use: mesh access bindings grant.");
+            throw AccessErrors.applicationWithCluster();
         }
-    }
-
-    private static RegistryException usageError(String message, String hint) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
     }
 
     private List<Binding> buildBindings(Session session) {

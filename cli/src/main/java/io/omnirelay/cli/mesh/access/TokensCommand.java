@@ -85,7 +85,7 @@ public final class TokensCommand {
                 .setBatchId(Texts.orEmpty(batch))
                 .setSearch(Texts.orEmpty(search));
         if (expiringWithin != null && expiresBefore != null) {
-            throw OptionValues.invalid("--ending", expiresBefore, "either --ending or --expiring-within");
+            throw OptionValues.conflict("--ending", "--expiring-within");
         }
         Duration expiryWindow =
                 expiringWithin == null ? null : OptionValues.duration("--expiring-within", expiringWithin);

@@ -120,7 +120,7 @@ public final class AuditCommand {
         try {
             return ListAuditHeadsRequest.parseFrom(request.toByteString());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the two audit lists differ", e);
+            throw new IllegalStateException("ListAuditRequest and ListAuditHeadsRequest are not wire-compatible", e);
         }
     }
 
@@ -209,7 +209,7 @@ public final class AuditCommand {
             CountAuditResponse count = walk.count();
             long newestRevision = AuditWalk.newestRevision(count);
             if (to > newestRevision) {
-                throw OptionValues.invalid("--to", Long.toString(to), "a revision up to " + newestRevision);
+                throw OptionValues.invalid("--to", Long.toString(to), "a revision up to " + newestRevision + ", which is the newest");
             }
             AuditWalk.Revisions periodRevisions = walk.revisionsMatching(period.toListRequest(session.clock()), count);
             long first = from == 0 ? periodRevisions.from() : Math.max(from, periodRevisions.from());

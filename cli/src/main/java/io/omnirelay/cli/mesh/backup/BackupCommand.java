@@ -116,12 +116,11 @@ public final class BackupCommand {
                     "End the name with / to create the directory, or omit the option to save a single file.");
         }
         if (pruneOtherHistories && retention == null) {
-            throw OptionValues.invalid("--prune-other-histories", "true", "--keep as well");
+            throw OptionValues.requires("--prune-other-histories", "--keep");
         }
         Streams streams = mesh.streams();
         if (isStandardOutput && streams.outTerminal()) {
-            throw OptionValues.invalid(
-                    "FILE|DIR", "-", "a file, or redirect standard output to a pipe or a file; a backup is binary");
+            throw RegistryException.of(ErrorCode.INVALID_REQUEST, "cannot write a backup to a terminal, because a backup is binary", "Specify a file, or redirect standard output to a pipe or a file.");
         }
         try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT);
                 TokenRenewal _ = new TokenRenewal(session.client())) {
@@ -195,8 +194,8 @@ public final class BackupCommand {
             } catch (IOException e) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
-                        "cannot remove " + FileErrors.describe(e),
-                        "The new backup is saved.",
+                        "cannot remove the old backup " + FileErrors.describe(e),
+                        "The new backup was saved. Check the permissions of the backup directory.",
                         e);
             }
         }
@@ -250,7 +249,7 @@ public final class BackupCommand {
                 throw RegistryException.of(
                         ErrorCode.CORRUPTION,
                         RestorePointSelector.describeProblem(newestBackup),
-                        "Save a new backup. The others hold " + folder.describeRestorable() + ".");
+                        "Save a new backup. The other backups hold " + folder.describeRestorable() + ".");
             }
             Duration age = Duration.between(newestBackup.time(), Instant.now());
             printAge(newestBackup, Math.max(0, age.toSeconds()));

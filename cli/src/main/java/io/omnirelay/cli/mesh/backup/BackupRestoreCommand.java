@@ -146,7 +146,7 @@ public final class BackupRestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (revision != null && time != null) {
-            throw OptionValues.invalid("--time", time, "either --revision or --time");
+            throw OptionValues.conflict("--revision", "--time");
         }
         MeshCommand mesh = parent.mesh;
         try (BackupFolder folder = parent.open(source);
@@ -183,8 +183,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         boolean skipsGrants = hasRecoveryLevel ? accessSkipped : isExistingRegistry && !restoreAccess;
         if (!hasRecoveryLevel) {
             streams.err()
-                    .println("warning: below feature level 3, a restore can issue fencing tokens and epochs again."
-                            + " To prevent that, first: omnirelay quorum upgrade finalize");
+                    .println("warning: below feature level 3, a restore may reuse fencing tokens and epochs."
+                            + " To prevent that, first run: omnirelay quorum upgrade finalize");
         }
         String pointDescription = "as of revision " + point.revision() + ", " + Names.format(point.time());
         if (dryRun) {
@@ -268,7 +268,7 @@ public final class BackupRestoreCommand implements Callable<Integer> {
                 currentRecords.forEach(changes::addCurrent);
             }
         } catch (RegistryException e) {
-            return List.of("access: the changes cannot be listed: " + e.detail().getMessage());
+            return List.of("access: failed to list the permissions that the restore changes: " + e.detail().getMessage());
         } catch (RecordScan.ConnectionLostException e) {
             throw e.reason();
         }

@@ -44,7 +44,7 @@ public final class ConfigImportCommand implements Callable<Integer> {
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "Import only the keys in this folder, and leave it out of their names.")
+            description = "Import only the keys in this folder, and omit it from their names.")
     String prefix = "";
 
     @Option(
@@ -78,7 +78,7 @@ public final class ConfigImportCommand implements Callable<Integer> {
         }
         if (format != null
                 && (!format.matches("(?i)ya?ml|properties") || sourceSystem.equals("etcd") || targetDocument != null)) {
-            throw OptionValues.invalid("--format", format, "yaml or properties, with consul-kv and without --into");
+            throw OptionValues.invalid("--format", format, "yaml or properties, and only with --from consul-kv and without --into");
         }
         // Runs the import and prints the results. "true" also prints each document that changes.
         return flags.run(config.mesh(), file, this::readRecords, mode.onExisting(), mode.dryRun, true)

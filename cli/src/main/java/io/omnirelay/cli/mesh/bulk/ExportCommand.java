@@ -95,7 +95,7 @@ public final class ExportCommand implements Callable<Integer> {
             if (mesh.global().readOptions().getLevel() == ReadLevel.READ_LEVEL_LOCAL) {
                 streams.err()
                         .println(
-                                "note: an import starts fencing tokens and owner epochs at 1 again. To replace a quorum"
+                                "note: an import resets fencing tokens and owner epochs to 1. To replace a quorum"
                                         + " that has lost its majority, use: omnirelay quorum recover");
             }
             RecordClient recordClient =
@@ -148,7 +148,7 @@ public final class ExportCommand implements Callable<Integer> {
             }
             mesh.streams()
                     .err()
-                    .println(kind.key() + " are left out: " + e.detail().getMessage());
+                    .println(kind.key() + " are not exported: " + e.detail().getMessage());
             return null;
         }
     }

@@ -43,7 +43,7 @@ final class ImportFlags {
     @Option(
             names = "--concurrency",
             paramLabel = "N",
-            description = "Most records in flight, 1–1024. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum records in flight, 1 to 1024. Default: ${DEFAULT-VALUE}.")
     int concurrency = 256;
 
     @Option(

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.mesh.bulk;
+import io.omnirelay.cli.input.OptionValues;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -23,8 +24,7 @@ final class ImportMode {
 
     OnExisting onExisting() {
         if (skipExisting && upsert) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--skip-existing and --upsert are mutually exclusive", "");
+            throw OptionValues.conflict("--skip-existing", "--upsert");
         }
         return upsert ? OnExisting.UPDATE : skipExisting ? OnExisting.SKIP : OnExisting.FAIL;
     }

@@ -70,7 +70,7 @@ final class RecordsFile {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "exactly one file is required",
-                    "For example: -f mesh.yaml, or - for standard input.");
+                    "Specify one file, such as -f mesh.yaml, or - for standard input.");
         }
         return name;
     }

@@ -115,10 +115,10 @@ public final class BootstrapCommand {
                 throw OptionValues.missing("--role", "--role for a workload, or --member for a member");
             }
             if (hosts != null) {
-                throw OptionValues.invalid("--host", String.join(",", hosts), "--host only together with --member");
+                throw OptionValues.requires("--host", "--member");
             }
             if (spiffeId != null && peer != null) {
-                throw OptionValues.invalid("--peer", peer, "either --peer or --spiffe-id");
+                throw OptionValues.conflict("--peer", "--spiffe-id");
             }
             return IssueJoinTokenRequest.newBuilder()
                     .setRole(role)
@@ -128,7 +128,7 @@ public final class BootstrapCommand {
 
         private IssueJoinTokenRequest memberRequest(String node) {
             if (role != null || peer != null || spiffeId != null) {
-                throw OptionValues.invalid("--member", node, "--member without --role, --peer and --spiffe-id");
+                throw CertificateErrors.memberWithWorkloadOptions();
             }
             if (hosts == null) {
                 throw OptionValues.missing("--host", "the member's host names and addresses with --host");
@@ -309,7 +309,7 @@ public final class BootstrapCommand {
                     id);
         }
         if (id != null || batch == null) {
-            throw OptionValues.invalid("ID", Texts.orEmpty(id), "either a token's id or --batch");
+            throw CertificateErrors.invalidTokenSelection();
         }
         flags.confirm("revoke", batch, mesh.streams());
         return mesh.mutate(

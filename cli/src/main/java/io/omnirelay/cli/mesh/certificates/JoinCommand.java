@@ -123,10 +123,7 @@ public final class JoinCommand implements Callable<Integer> {
             }
         }
         if (isOccupied) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    outputDirectory + " is not empty",
-                    "Specify an empty or new directory with --out. The token was not used.");
+            throw CertificateErrors.outputDirectoryNotEmpty(outputDirectory);
         }
     }
 }

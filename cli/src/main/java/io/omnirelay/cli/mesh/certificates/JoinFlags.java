@@ -68,7 +68,7 @@ public final class JoinFlags {
 
     private String readTokenText(Streams streams) throws IOException {
         if (token != null && tokenFile != null) {
-            throw OptionValues.invalid("--token-file", tokenFile, "either --token-file or --token");
+            throw OptionValues.conflict("--token-file", "--token");
         }
         if (token != null) {
             streams.err()
@@ -79,10 +79,7 @@ public final class JoinFlags {
         if (tokenFile == null) {
             String environmentToken = streams.environment().get(TOKEN_VARIABLE);
             if (environmentToken == null || environmentToken.isBlank()) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "no join token was given",
-                        "Specify a file with --token-file (- for standard input), or set " + TOKEN_VARIABLE + ".");
+                throw CertificateErrors.joinTokenMissing(TOKEN_VARIABLE);
             }
             return environmentToken;
         }
@@ -90,7 +87,7 @@ public final class JoinFlags {
             try {
                 return TextFiles.read(Path.of(tokenFile));
             } catch (IOException e) {
-                throw OptionValues.invalid("--token-file", tokenFile, "a readable file: " + FileErrors.reason(e));
+                throw CertificateErrors.unreadableTokenFile(tokenFile, e);
             }
         }
         String line = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();

@@ -89,8 +89,7 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
             selectorCount++;
         }
         if (selectorCount != 1) {
-            throw OptionValues.invalid(
-                    "SERIAL", Texts.orEmpty(serial), "exactly one of a serial number, --spiffe-id and --batch");
+            throw CertificateErrors.invalidCertificateSelection();
         }
         return request.build();
     }

@@ -35,7 +35,7 @@ final class ClusterFields {
     @Nullable
     String state;
 
-    @Option(names = "--priority", paramLabel = "N", description = "Priority, 0–1000; higher is preferred.")
+    @Option(names = "--priority", paramLabel = "N", description = "Priority, 0 to 1000; higher is preferred.")
     @Nullable
     Integer priority;
 

@@ -161,7 +161,7 @@ public final class ClustersCommand {
     }
 
     @Command(
-            description = "Makes a passive cluster active, or a region the primary. Requires --reason and --ticket.",
+            description = "Promotes a cluster to active, or a region to primary. Requires --reason and --ticket.",
             footer = {
                 "",
                 "For a region this is a failover; --dry-run shows its checks. If that failover is already in progress,"
@@ -200,22 +200,13 @@ public final class ClustersCommand {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             boolean isPlannedFailover = !force && sessions.isRegion(id);
             if (request.hasPauseMax() && !isPlannedFailover) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "--pause-max applies only to a planned failover to a region",
-                        "Remove the option.");
+                throw ClusterErrors.pauseWithoutPlannedFailover();
             }
             if (demotedIds != null && (isPlannedFailover || force)) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "--from applies only to the promotion of a cluster, not of a region",
-                        "Remove the option.");
+                throw ClusterErrors.demotionForRegion();
             }
             if (isPlannedFailover && failover.emergency) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "--emergency: " + id + " is a region",
-                        "Remove the option for a failover without data loss; if the primary is down, use --force.");
+                throw ClusterErrors.emergencyForRegion(id);
             }
             if (isPlannedFailover || force) {
                 RegionPromotion promotion = new RegionPromotion(mesh, sessions, flags);
@@ -249,7 +240,7 @@ public final class ClustersCommand {
         }
     }
 
-    @Command(description = "Makes an active cluster passive. Requires --reason and --ticket.")
+    @Command(description = "Demotes an active cluster to passive. Requires --reason and --ticket.")
     int demote(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin FailoverFlags failover,

@@ -52,14 +52,6 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
         }
     }
 
-    static RegistryException primaryUnreachableError(RegistryException cause) {
-        return RegistryException.of(
-                ErrorCode.NO_QUORUM,
-                "no answer: " + cause.detail().getMessage(),
-                "A planned failover needs the primary. If it is down, use --force --dry-run to see what may be lost.",
-                cause);
-    }
-
     /** Runs a planned failover, or waits for one to the same region that is already in progress. */
     int runPlanned(PromoteRegionRequest request) {
         Session primary = sessions.primary();
@@ -105,10 +97,7 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
                 .map(FailoverEpoch::getRegion)
                 .filter(region -> !region.equals(primary))
                 .findFirst()
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        primary + " has always been the primary",
-                        "To promote another region: omnirelay mesh clusters promote REGION"));
+                .orElseThrow(() -> ClusterErrors.noFormerPrimary(primary));
     }
 
     /** Returns the replication state that the session's own region reports. */
@@ -116,7 +105,7 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
         try {
             return ReplicationCommand.requireReplicationStatus(primary).getOwn();
         } catch (RegistryException e) {
-            throw e.code().retryable() ? primaryUnreachableError(e) : e;
+            throw e.code().retryable() ? ClusterErrors.primaryUnreachable(e) : e;
         }
     }
 
@@ -201,14 +190,7 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
         List<PreflightCheck> failedChecks =
                 checks.stream().filter(check -> !check.getPassed()).toList();
         if (!failedChecks.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    request.getRegion() + " cannot be promoted: "
-                            + failedChecks.getFirst().getFound(),
-                    failedChecks.stream()
-                            .map(PreflightCheck::getHint)
-                            .distinct()
-                            .collect(Collectors.joining("\n")));
+            throw ClusterErrors.preflightFailed(request.getRegion(), failedChecks);
         }
     }
 

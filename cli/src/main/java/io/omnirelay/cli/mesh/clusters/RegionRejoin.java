@@ -95,12 +95,7 @@ final class RegionRejoin {
         output.println("Saved " + Regions.formatChangeCount(savedCount) + " in " + file.toAbsolutePath());
         output.flush();
         if (savedCount < regionState.getLostRecords() && !allowIncomplete) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the history of " + regionState.getRegion() + " holds only " + savedCount + " of "
-                            + regionState.getLostRecords() + " lost changes",
-                    "Nothing was dropped. Export the region's records (omnirelay mesh export, with its context), then"
-                            + " repeat this command with --incomplete.");
+            throw ClusterErrors.lostChangesIncomplete(regionState, savedCount);
         }
     }
 }

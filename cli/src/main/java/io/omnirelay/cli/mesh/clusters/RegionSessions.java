@@ -103,7 +103,7 @@ final class RegionSessions implements AutoCloseable {
 
             // The home region did not respond. If local files show that the name is a region, use the error that
             // suggests a forced failover.
-            throw localClientYaml(name).isPresent() ? RegionPromotion.primaryUnreachableError(e) : e;
+            throw localClientYaml(name).isPresent() ? ClusterErrors.primaryUnreachable(e) : e;
         }
     }
 
@@ -132,14 +132,7 @@ final class RegionSessions implements AutoCloseable {
             return home;
         }
         Region region = find(regionList, name)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.NOT_FOUND,
-                        "no region " + name,
-                        "Known regions: "
-                                + regionList.getRegionsList().stream()
-                                        .map(Region::getName)
-                                        .collect(Collectors.joining(", "))
-                                + "."));
+                .orElseThrow(() -> ClusterErrors.regionNotFound(name, regionList.getRegionsList()));
         List<Endpoint> nodes = CurrentMembers.endpoints(region.getNodesList());
         return sessionsByRegion.computeIfAbsent(name, key -> home.withEndpoints(nodes));
     }
@@ -151,12 +144,7 @@ final class RegionSessions implements AutoCloseable {
             if (!e.code().retryable()) {
                 throw e;
             }
-            throw RegistryException.of(
-                    ErrorCode.NO_QUORUM,
-                    "the quorum of " + context.clientYaml() + " does not report the address of " + name + ": "
-                            + e.detail().getMessage(),
-                    "Specify the client.yaml of " + name + " with --context.",
-                    e);
+            throw ClusterErrors.regionLookupFailed(name, context.clientYaml(), e);
         }
     }
 
@@ -183,7 +171,7 @@ final class RegionSessions implements AutoCloseable {
                 localRegions.orElseThrow().pointAt(name);
             }
         } catch (IOException e) {
-            mesh.streams().err().println("note: " + FileErrors.describe(e) + ". Specify " + name + " with --context.");
+            mesh.streams().err().println("note: failed to point client.yaml at the new primary: " + FileErrors.describe(e) + ". Specify the client.yaml of " + name + " with --context.");
         }
     }
 

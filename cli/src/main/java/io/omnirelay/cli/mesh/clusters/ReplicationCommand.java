@@ -61,7 +61,7 @@ public final class ReplicationCommand {
     MeshCommand mesh;
 
     @Command(
-            description = "Makes this quorum the first region, and the primary.",
+            description = "Starts replication, with this quorum as the primary region.",
             footer = {"", "Other regions will reach it at the addresses of its client.yaml."})
     int start(
             @Parameters(paramLabel = "REGION", description = REGION_HELP) String region,
@@ -153,8 +153,8 @@ public final class ReplicationCommand {
     }
 
     @Command(
-            description = "Makes this quorum standalone again: it keeps its records and accepts all writes. The primary"
-                    + " must leave last.")
+            description = "Detaches this quorum from replication: it keeps its records and accepts all writes. "
+ + " The primary must leave last.")
     int leave(@Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             Session home = sessions.home();
@@ -172,7 +172,7 @@ public final class ReplicationCommand {
         }
     }
 
-    @Command(description = "Makes the primary refuse client writes. Reads and leases keep working.")
+    @Command(description = "Blocks client writes on the primary. Reads and leases keep working.")
     int fence(@Mixin MutationFlags flags) {
         flags.confirm("fence", "mesh", mesh.streams());
         return mutateAtPrimary(
@@ -182,7 +182,7 @@ public final class ReplicationCommand {
                 "Writes are refused until you run: omnirelay mesh replication unfence");
     }
 
-    @Command(description = "Makes the primary accept writes again.")
+    @Command(description = "Allows client writes on the primary again.")
     int unfence(@Mixin MutationFlags flags) {
         return mutateAtPrimary(
                 ReplicationServiceGrpc.getUnfenceWritesMethod(),
@@ -194,10 +194,10 @@ public final class ReplicationCommand {
     @Command(
             name = "share-credentials",
             description =
-                    "Makes tokens and workload certificates valid in all regions, so that they survive a failover.",
+                    "Shares tokens and workload certificates with all regions, so that they survive a failover.",
             footer = {"", "A revocation in any region then applies to all regions."})
     int shareCredentials(
-            @Option(names = "--off", description = "Make each credential valid only in the region that issued it.")
+            @Option(names = "--off", description = "Accept each credential only in the region that issued it.")
                     boolean off,
             @Mixin MutationFlags flags) {
         if (off) {
@@ -313,17 +313,14 @@ public final class ReplicationCommand {
             return sessions.home();
         }
         if (candidates.size() > 1) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    String.join(" and ", candidates) + " may hold lost changes",
-                    "Specify one of them.");
+            throw ClusterErrors.severalRegionsWithLostChanges(candidates);
         }
         return sessions.forRegion(candidates.getFirst());
     }
 
     @Command(
             description =
-                    "Makes a region a follower again after a forced failover. First saves its lost changes to a file.",
+                    "Rejoins a region as a follower after a forced failover. First saves its lost changes to a file.",
             footer = {"", "On a follower, copies all records again, which repairs the differences that verify found."})
     int rejoin(
             @Parameters(paramLabel = "REGION", description = REGION_HELP) String region,
@@ -333,7 +330,7 @@ public final class ReplicationCommand {
             return printResponse(
                     mesh,
                     rejoin.run(mesh, sessions.forRegion(region), flags),
-                    region + " follows again. To make it the primary:\nomnirelay mesh clusters promote " + region
+                    region + " follows again. To promote it to primary:\nomnirelay mesh clusters promote " + region
                             + " --reason TEXT --ticket TICKET");
         }
     }

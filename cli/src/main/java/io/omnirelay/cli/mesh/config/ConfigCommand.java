@@ -124,11 +124,7 @@ public final class ConfigCommand {
         // A Spring YAML file can have sections that apply only to certain profiles or cloud platforms.
         boolean dependsOnProfile = values.dependsOnProfile(key);
         String value = values.get(key)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.NOT_FOUND,
-                        "config " + config.getName() + " has no key " + key
-                                + (dependsOnProfile ? ", except for a Spring profile or a cloud platform" : ""),
-                        "See its keys with: omnirelay mesh config get " + config.getName()));
+                .orElseThrow(() -> ConfigErrors.keyNotFound(config, key, dependsOnProfile));
         if (dependsOnProfile && values.get("spring.profiles").isPresent()) {
             mesh.streams()
                     .note("config " + config.getName() + " selects its Spring profiles itself; with other profiles, "
@@ -215,10 +211,7 @@ public final class ConfigCommand {
         } else if (patch == null && changesLabels) {
             mergePatch = Struct.getDefaultInstance();
         } else {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "a patch needs either --patch or --file",
-                    "For example --patch '{\"a\": 1}'.");
+            throw ConfigErrors.invalidPatchSource();
         }
         return mesh.mutate(
                 ConfigServiceGrpc.getPatchConfigMethod(),

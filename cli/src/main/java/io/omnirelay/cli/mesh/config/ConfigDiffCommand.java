@@ -70,7 +70,7 @@ public final class ConfigDiffCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (file != null && revisions.size() == 2) {
-            throw OptionValues.invalid("--file", file, "at most one revision with a file");
+            throw ConfigErrors.fileWithTwoRevisions();
         }
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);

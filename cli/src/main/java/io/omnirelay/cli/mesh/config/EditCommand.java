@@ -75,10 +75,7 @@ public final class EditCommand implements Callable<Integer> {
                 .filter(command -> !command.isBlank())
                 .findFirst()
                 .or(() -> streams.inTerminal() ? Optional.of("vi") : Optional.empty())
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "EDITOR is not set, and there is no terminal for vi",
-                        "Set EDITOR, or use config get and config put."));
+                .orElseThrow(() -> ConfigErrors.noEditor());
     }
 
     /** Returns the temporary file's extension, by which editors choose their syntax highlighting. */
@@ -98,8 +95,7 @@ public final class EditCommand implements Callable<Integer> {
             Files.delete(file);
         }
         if (editorFailure.isPresent()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "the editor " + editorFailure.get(), "Nothing was changed.");
+            throw ConfigErrors.editorFailed(editorFailure.get());
         }
         if (isUnchanged || text.isBlank()) {
             config.mesh
@@ -128,18 +124,9 @@ public final class EditCommand implements Callable<Integer> {
     }
 
     private RegistryException withRecoveryHint(RegistryException cause, ConfigDocument original, Path file) {
-        ErrorDetail.Builder detail = cause.detail().toBuilder();
-        long revision = original.getMeta().getModRevision();
-        if (cause.code() == ErrorCode.REVISION_MISMATCH) {
-            detail.setMessage("someone else changed config " + name + " while you were editing it")
-                    .setHint("Your edit is kept in " + file + ". See their change with: omnirelay mesh config diff "
-                            + name + " " + revision + "\nMerge it into your file, and then run: "
-                            + putCommandLine(file));
-        } else {
-            detail.setHint(detail.getHint() + "\nYour edit is kept in " + file + ". Save it with: "
-                    + putCommandLine(file) + " --if-match " + revision);
-        }
-        return new RegistryException(detail.build());
+        return cause.code() == ErrorCode.REVISION_MISMATCH
+? ConfigErrors.changedWhileEditing(cause, original, file, putCommandLine(file))
+: ConfigErrors.editNotSaved(cause, original, file, putCommandLine(file));
     }
 
     private String putCommandLine(Path file) {

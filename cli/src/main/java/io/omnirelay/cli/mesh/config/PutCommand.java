@@ -74,10 +74,7 @@ public final class PutCommand implements Callable<Integer> {
         Streams streams = config.mesh.streams();
         String text = ConfigContent.read(file, streams.in(), streams::note);
         if (text.isEmpty() && file.equals("-")) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "standard input is empty, perhaps because the command before the pipe failed",
-                    "Nothing was changed. To store an empty document, use -f /dev/null.");
+            throw ConfigErrors.emptyStandardInput();
         }
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
@@ -112,11 +109,7 @@ public final class PutCommand implements Callable<Integer> {
                         || fileFormat == existing.getText().getFormat()
                 : fileFormat != ConfigFormat.CONFIG_FORMAT_PROPERTIES;
         if (!isCompatible) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "config " + name + " has the format " + existingFormat + ", but " + file + " looks like "
-                            + Names.format(fileFormat),
-                    "To change the document's format, add --format " + Names.format(fileFormat) + ".");
+            throw ConfigErrors.formatMismatch(name, existingFormat, file, fileFormat);
         }
         if (!existing.hasText() && fileFormat != ConfigFormat.CONFIG_FORMAT_JSON) {
             config.mesh

@@ -56,10 +56,7 @@ public final class RollbackCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if ((targetRevision == null) == (targetVersion == null)) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "exactly one of --to and --to-version is required",
-                    "List the versions: omnirelay mesh config history " + ShellWord.quote(name));
+            throw ConfigErrors.invalidRollbackTarget(name);
         }
         long requestedNumber = targetRevision != null ? targetRevision : Objects.requireNonNull(targetVersion);
         if (requestedNumber < 1) {
@@ -103,11 +100,7 @@ public final class RollbackCommand implements Callable<Integer> {
             if (!isUnknown || revisionsOfVersion(session, revision).isEmpty()) {
                 throw e;
             }
-            throw RegistryException.of(
-                    e.code(),
-                    e.detail().getMessage(),
-                    "--to takes a revision. For version " + revision + ", use --to-version " + revision + ".",
-                    e);
+            throw ConfigErrors.versionUsedAsRevision(revision, e);
         }
     }
 
@@ -116,17 +109,10 @@ public final class RollbackCommand implements Callable<Integer> {
         if (revisions.size() == 1) {
             return session.client().config().version(name, revisions.getFirst());
         }
-        String history = "omnirelay mesh config history " + ShellWord.quote(name);
+        
         throw revisions.isEmpty()
-                ? RegistryException.of(
-                        ErrorCode.NOT_FOUND,
-                        "version " + versionNumber + " is not among the kept versions of config " + name,
-                        "List them: " + history)
-                : RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "config " + name + " was deleted and created again, so it has a version " + versionNumber
-                                + " at each of the revisions " + revisions,
-                        "Choose one with --to REVISION. See " + history);
+                ? ConfigErrors.versionNotFound(name, versionNumber)
+                : ConfigErrors.ambiguousVersion(name, versionNumber, revisions);
     }
 
     /**

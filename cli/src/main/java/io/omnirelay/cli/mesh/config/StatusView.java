@@ -42,7 +42,7 @@ final class StatusView {
         }
         streams.flush();
         if (status.getOmitted() > 0) {
-            streams.note(status.getOmitted() + " more not shown; use --limit or --search");
+            streams.note(status.getOmitted() + " more instances not shown; use --limit or --search");
         }
         status.getWarningsList().forEach(streams::note);
     }

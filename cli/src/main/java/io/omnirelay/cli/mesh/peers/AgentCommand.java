@@ -68,10 +68,7 @@ public final class AgentCommand implements Callable<Integer> {
         Duration drainTime = drain.time();
         ConsulSettings settings = consul.settings(mesh.streams().environment());
         if (file == null && settings == null) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "the agent has nothing to do",
-                    "Pass --file FILE, --consul-api HOST:PORT, or both.");
+            throw PeerErrors.agentWithoutServices();
         }
         EventLog log = new EventLog(mesh.streams());
         try (Session session = mesh.session();

@@ -78,7 +78,7 @@ final class BulkDrainFlags {
             return;
         }
         if (id != null) {
-            throw OptionValues.invalid("--selector", selector, "either a peer id or --selector");
+            throw OptionValues.conflict("a peer id", "--selector");
         }
         if (maxUnavailable < 0) {
             throw OptionValues.invalid("--max-unavailable", Integer.toString(maxUnavailable), "1 or more");
@@ -87,21 +87,13 @@ final class BulkDrainFlags {
                 || !flags.requestId.isEmpty()
                 || flags.requestApproval
                 || !flags.approval.isEmpty()) {
-            throw OptionValues.invalid(
-                    "--selector",
-                    selector,
-                    "a single peer with --if-match, --request-id, --request-approval or --approval; they apply"
-                            + " to one change");
+            throw PeerErrors.selectorWithSingleChangeOptions();
         }
         if (exec != null && thenWait) {
-            throw OptionValues.invalid("--exec", exec, "either --exec or --then-wait");
+            throw OptionValues.conflict("--exec", "--then-wait");
         }
         if (resumesPeers() && exec == null && !streams.inTerminal() && !flags.dryRun) {
-            throw OptionValues.invalid(
-                    "--max-unavailable",
-                    Integer.toString(maxUnavailable),
-                    "--exec COMMAND as well; without a terminal, there is no way to ask when drained peers may"
-                            + " return to service");
+            throw PeerErrors.rollingDrainNeedsTerminal();
         }
     }
 }

@@ -107,32 +107,26 @@ final class ConsulOptions {
             if (!nodeMeta.isEmpty()
                     || Stream.of(tokenFile, node, advertise, datacenter, directory, oldAgent, oldTokenFile, dns)
                             .anyMatch(Objects::nonNull)) {
-                throw invalid("the --consul options need --consul-api", "Add --consul-api 127.0.0.1:8500.");
+                throw PeerErrors.consulApiMissing();
             }
             return null;
         }
         InetSocketAddress address = address(url("--consul-api", listen));
         String token = token(tokenFile);
         if (tokenFile == null ? !address.getAddress().isLoopbackAddress() : token.length() < TOKEN_CHARS_MIN) {
-            throw invalid(
-                    tokenFile == null
-                            ? "other hosts could use " + listen + " with this agent's rights"
-                            : "the token in " + tokenFile + " is too short",
-                    "Listen on 127.0.0.1, or pass --consul-token-file with a random token of 16 or more characters.");
+            throw tokenFile == null ? PeerErrors.consulApiUnprotected(listen, TOKEN_CHARS_MIN) : PeerErrors.tokenTooShort(tokenFile, TOKEN_CHARS_MIN);
         }
         URI oldUrl = oldAgent == null ? null : url("--consul-old-agent", oldAgent);
         if (oldUrl != null && isSame(address, address(oldUrl))) {
-            throw invalid("--consul-old-agent is this agent's own address", "Move Consul to another port.");
+            throw PeerErrors.oldAgentIsThisAgent();
         }
         String name = node == null ? hostName() : node;
         if (!name.matches("[A-Za-z0-9][\\w.-]{0,63}") || (node == null && name.startsWith("localhost"))) {
-            throw invalid(
-                    "'" + name + "' cannot be the node's name",
-                    "Pass --consul-node with a unique name of up to 64 letters, digits, dots, - and _.");
+            throw PeerErrors.invalidNodeName(name);
         }
         if (advertise != null
                 && (!advertise.matches("[\\w.-]+|[0-9A-Fa-f.]*(:[0-9A-Fa-f.]*){2,7}") || advertise.matches("[0.:]+"))) {
-            throw invalid("'" + advertise + "' cannot be advertised", "Pass an IP address or a name, without a port.");
+            throw PeerErrors.invalidAdvertiseAddress(advertise);
         }
         return new ConsulSettings(
                 address,
@@ -150,18 +144,16 @@ final class ConsulOptions {
     private ConsulSettings.@Nullable Dns dns() {
         if (dnsListen == null) {
             if (dnsDomain != null || dnsOnlyPassing) {
-                throw invalid("the DNS options need --consul-dns", "Add --consul-dns 127.0.0.1:8600.");
+                throw PeerErrors.consulDnsMissing();
             }
             return null;
         }
         String domain = Objects.requireNonNullElse(dnsDomain, "consul").replaceFirst("\\.$", "");
         if (!domain.matches("(?=.{1,128}$)[\\w-]{1,63}(\\.[\\w-]{1,63})*")) {
-            throw invalid("'" + domain + "' cannot be the DNS domain", "Pass a name such as consul or consul.example.");
+            throw PeerErrors.invalidDnsDomain(domain);
         }
         if (datacenter != null && !datacenter.matches("[\\w-]{1,63}")) {
-            throw invalid(
-                    "the datacenter '" + datacenter + "' cannot be part of a DNS name",
-                    "Use letters, digits, - and _.");
+            throw PeerErrors.invalidDatacenter(datacenter);
         }
         return new ConsulSettings.Dns(address(url("--consul-dns", dnsListen)), domain, dnsOnlyPassing);
     }
@@ -176,14 +168,14 @@ final class ConsulOptions {
             }
             throw new URISyntaxException(text, "no host and port");
         } catch (URISyntaxException e) {
-            throw invalid(option + " needs a host and a port, not '" + text + "'", "An example is 127.0.0.1:8500.");
+            throw PeerErrors.invalidHostAndPort(option, text);
         }
     }
 
     private static InetSocketAddress address(URI url) {
         InetSocketAddress address = new InetSocketAddress(url.getHost(), url.getPort());
         if (address.isUnresolved()) {
-            throw invalid("cannot resolve the host name " + url.getHost(), "Use an IP address.");
+            throw PeerErrors.unresolvedHost(url);
         }
         return address;
     }
@@ -201,11 +193,11 @@ final class ConsulOptions {
                     ? ""
                     : Files.readString(file).replace("\uFEFF", "").strip();
             if (!token.matches("\\p{Graph}*")) {
-                throw invalid(file + " has more than a token", "A token is one word of ASCII characters.");
+                throw PeerErrors.malformedToken(file);
             }
             return token;
         } catch (IOException e) {
-            throw invalid("cannot read " + file + ": " + FileErrors.reason(e), "Check the path of the token file.");
+            throw PeerErrors.unreadableTokenFile(file, e);
         }
     }
 
@@ -217,7 +209,7 @@ final class ConsulOptions {
                     ? Files.readAllLines(file).getFirst()
                     : InetAddress.getLocalHost().getHostName();
         } catch (IOException e) {
-            throw invalid("cannot find the name of this host: " + e.getMessage(), "Pass --consul-node NAME.");
+            throw PeerErrors.hostNameUnknown(e);
         }
     }
 
@@ -233,15 +225,11 @@ final class ConsulOptions {
                 }
             }
         } catch (SocketException e) {
-            throw invalid("cannot list this host's addresses: " + e.getMessage(), "Pass --consul-advertise HOST.");
+            throw PeerErrors.hostAddressesUnknown(e);
         }
         if (addresses.size() > 1) {
-            throw invalid("this host has the addresses " + addresses, "Choose one with --consul-advertise.");
+            throw PeerErrors.severalHostAddresses(addresses);
         }
         return addresses.isEmpty() ? "127.0.0.1" : addresses.getFirst();
-    }
-
-    private static RegistryException invalid(String message, String hint) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
     }
 }

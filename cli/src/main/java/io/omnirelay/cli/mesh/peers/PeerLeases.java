@@ -57,8 +57,7 @@ final class PeerLeases {
 
     static int list(MeshCommand mesh, ListPeersRequest request, ListFlags flags) {
         if (mesh.global().format() != Format.TABLE) {
-            throw OptionValues.invalid(
-                    "--leases", mesh.global().format().toString(), "table output; --leases supports no other format");
+            throw PeerErrors.leasesWithoutTable();
         }
         try (Session session = mesh.session()) {
             Iterator<Peer> peers = session.client()

@@ -31,7 +31,7 @@ record PeerRegistration(MeshCommand mesh, RegisterPeerRequest request, MutationF
      */
     int run(boolean replace) {
         if (replace && !flags.ifMatch.isEmpty()) {
-            throw OptionValues.invalid("--if-match", flags.ifMatch, "either --if-match or --replace");
+            throw OptionValues.conflict("--if-match", "--replace");
         }
         try (Session session = mesh.session()) {
             PeerMutationResponse response = replace ? replace(session) : register(session);
@@ -50,9 +50,7 @@ record PeerRegistration(MeshCommand mesh, RegisterPeerRequest request, MutationF
             if (e.code() != ErrorCode.ALREADY_EXISTS) {
                 throw e;
             }
-            throw new RegistryException(e.detail().toBuilder()
-                    .setHint("Add --replace to replace its description, or change single fields with peers update.")
-                    .build());
+            throw PeerErrors.alreadyRegistered(e);
         }
     }
 

@@ -114,7 +114,7 @@ public final class PeersCommand {
                 .setSearch(Texts.orEmpty(search))
                 .build();
         if (watch.enabled && showLeases) {
-            throw OptionValues.invalid("--leases", "true", "either --leases or --watch");
+            throw OptionValues.conflict("--leases", "--watch");
         }
         if (watch.enabled) {
             return mesh.watch(request, WatchedKind.PEERS, flags);
@@ -232,7 +232,7 @@ public final class PeersCommand {
         bulkDrain.validate(id, flags, mesh.streams());
         if (bulkDrain.selector != null) {
             if (complete) {
-                throw OptionValues.invalid("--complete", "true", "a single peer with --complete, not --selector");
+                throw OptionValues.conflict("--complete", "--selector");
             }
             return drainSelected(bulkDrain.selector, bulkDrain.plan(), !noWait, flags);
         }

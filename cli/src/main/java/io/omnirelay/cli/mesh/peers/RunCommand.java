@@ -95,8 +95,7 @@ return WrappedRun.execute(() -> new ServiceRun(session.client(), service, stopSe
                     checks.checks(),
                     checks.timing());
         } catch (IllegalArgumentException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), "See omnirelay mesh run --help", e);
+            throw PeerErrors.invalidService(e);
         }
     }
 

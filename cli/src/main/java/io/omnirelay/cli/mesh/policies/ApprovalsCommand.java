@@ -43,7 +43,7 @@ public final class ApprovalsCommand {
             @Option(
                             names = "--requester",
                             paramLabel = "PRINCIPAL",
-                            description = "Filter by the principal that made the request.")
+                            description = "Filter by the principal that created the request.")
                     @Nullable
                     String requester,
             @Option(
@@ -79,7 +79,7 @@ public final class ApprovalsCommand {
                 GetApprovalResponse::getApproval);
     }
 
-    @Command(description = "Approves another principal's request. You must be allowed to make the change yourself.")
+    @Command(description = "Approves another principal's request. You must be allowed to apply the change yourself.")
     int approve(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PolicyServiceGrpc.getApproveMutationMethod(),

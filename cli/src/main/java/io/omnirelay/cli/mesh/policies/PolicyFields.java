@@ -71,7 +71,7 @@ final class PolicyFields {
             names = "--approver",
             paramLabel = "PRINCIPAL|GROUP",
             split = ",",
-            description = "An approver whose approvals count. Repeatable. Default: anyone who could make the change.")
+            description = "An approver whose approvals count. Repeatable. Default: anyone who may apply the change.")
     @Nullable
     List<String> approvers;
 

@@ -53,10 +53,7 @@ record EnvoySecrets(Path certificateFile, Path caFile) {
                             + dataSource(key) + "}");
             write(files.caFile, "meshkit.ca", "validation_context: {trusted_ca: " + dataSource(ca) + "}");
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "cannot write Envoy's SDS files to " + targetDirectory + ": " + e,
-                    "Specify a writable directory with --sds-directory.");
+            throw ServiceErrors.sdsDirectoryNotWritable(targetDirectory, e);
         }
         return files;
     }

@@ -34,7 +34,7 @@ public final class RoleNotes {
         } catch (RegistryException e) {
             // NOT_FOUND is expected after a dry run, which registers nothing.
             if (e.code() != ErrorCode.NOT_FOUND) {
-                notes.accept("could not check whether DNS finds the role " + role + ": " + e.getMessage());
+                notes.accept("could not check for DNS name conflicts of the role " + role + ": " + e.getMessage());
             }
         }
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
  */
 final class ServiceFields {
     static final String CLUSTER_HELP =
-            "Leave out the peers of other clusters; peers without a cluster stay. Repeatable.";
+            "Exclude the peers of other clusters; peers without a cluster stay. Repeatable.";
 
     @Option(
             names = {"-f", "--file"},
@@ -65,7 +65,7 @@ final class ServiceFields {
     @Option(
             names = "--locality",
             paramLabel = "NEAR",
-            description = "Make clients prefer peers in their own zone or region.")
+            description = "Have clients prefer peers in their own zone or region.")
     @Nullable
     String locality;
 
@@ -134,7 +134,7 @@ final class ServiceFields {
     @Nullable
     String hostHeader;
 
-    @Option(names = "--tls", description = "Make Envoy call the peers over TLS. The other --tls options imply this.")
+    @Option(names = "--tls", description = "Have Envoy call the peers over TLS. The other --tls options imply this.")
     boolean tls;
 
     @Option(

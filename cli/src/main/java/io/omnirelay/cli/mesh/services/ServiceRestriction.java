@@ -33,10 +33,7 @@ public final class ServiceRestriction {
 
     void requireAnyOption() {
         if (roles == null && !anyRole && selector == null && clusters == null) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "no restriction is given",
-                    "Specify --role, --selector, --cluster or --any-role.");
+            throw ServiceErrors.restrictionMissing();
         }
     }
 

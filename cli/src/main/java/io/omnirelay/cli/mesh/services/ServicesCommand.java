@@ -198,7 +198,7 @@ public final class ServicesCommand {
                     getOrResolve(session, name, mesh.global().readOptions());
             mesh.print(response, () -> mesh.printDetails(response.getService()));
             if (!response.getService().hasMeta()) {
-                mesh.streams().note("this service is a peer role and has no record; services resolve lists its peers");
+                mesh.streams().note("this service is a peer role and has no record; to list its peers, run:" + " omnirelay mesh services resolve " + name);
             }
         }
         return 0;
@@ -252,7 +252,7 @@ public final class ServicesCommand {
         // Warn if DNS or xDS cannot resolve a service with this name.
         ServiceRules.nameWarning(name).ifPresent(mesh.streams()::note);
         if (ServiceRules.isOpen(service)) {
-            mesh.streams().note("a peer of any role can join this service by its labels; --role prevents that");
+            mesh.streams().note("a peer of any role can join this service if its labels match; limit that with --role");
         }
         return exitCode;
     }

@@ -53,8 +53,7 @@ record XdsBootstrap(
     /** Returns the bootstrap file for a client type. For Envoy, also writes the SDS files that it refers to. */
     String generate(String clientType) {
         if (sdsDirectory != null && !clientType.equals("envoy")) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--sds-directory applies only to envoy", "Leave it out.");
+            throw ServiceErrors.sdsDirectoryWithoutEnvoy();
         }
         return switch (clientType) {
             case "grpc-java" ->
@@ -74,20 +73,14 @@ record XdsBootstrap(
                 yield envoyBootstrap();
             }
             case "node", "grpc-js" ->
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "Node's xDS client cannot connect to the registry, because it supports no custom CA",
-                        "Use DNS or ResolveService, or a proxy on loopback as docs/guides/discovery-recipes.md describes.");
+                throw ServiceErrors.nodeJsNotSupported();
             default -> throw OptionValues.invalid("CLIENT", clientType, "grpc-java, grpc or envoy");
         };
     }
 
     private void requireCertificate(String clientType) {
         if (context.certificate() == null || context.ca() == null) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    clientType + " needs a certificate and a CA, and this context lacks one",
-                    "Get them with omnirelay mesh bootstrap join, then pass its output directory to --context.");
+            throw ServiceErrors.certificateMissing(clientType);
         }
     }
 

@@ -22,7 +22,7 @@ final class PlanSelector {
     /** A plan id has the form NAMESPACE.NUMBER. */
     private static final Pattern PLAN_ID = Pattern.compile(".+\\.\\d+");
 
-    private static final String LIST_COMMAND = "omnirelay mesh shards rebalance list";
+    
 
     private PlanSelector() {}
 
@@ -49,7 +49,7 @@ final class PlanSelector {
                 ? plans.stream()
                         .max(Comparator.comparingLong(plan -> plan.getMeta().getCreateRevision()))
                         .map(RebalancePlan::getId)
-                        .orElseThrow(() -> noOpenPlanError(argument))
+                        .orElseThrow(() -> PlanErrors.noneOpen(argument))
                 : requireSingle(openPlans, argument);
     }
 
@@ -77,23 +77,11 @@ final class PlanSelector {
 
     private static String requireSingle(List<RebalancePlan> openPlans, @Nullable String namespace) {
         if (openPlans.isEmpty()) {
-            throw noOpenPlanError(namespace);
+            throw PlanErrors.noneOpen(namespace);
         }
         if (openPlans.size() > 1) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "several plans are open: "
-                            + openPlans.stream().map(RebalancePlan::getId).collect(Collectors.joining(", ")),
-                    "Specify one of them.");
+            throw PlanErrors.severalOpen(openPlans);
         }
         return openPlans.getFirst().getId();
-    }
-
-    private static RegistryException noOpenPlanError(@Nullable String namespace) {
-        return RegistryException.of(
-                ErrorCode.NOT_FOUND,
-                namespace == null ? "no plan is open" : "no plan of " + namespace + " is open",
-                "To list finished plans: " + LIST_COMMAND
-                        + ". To create a plan: omnirelay mesh shards rebalance plan NAMESPACE.");
     }
 }

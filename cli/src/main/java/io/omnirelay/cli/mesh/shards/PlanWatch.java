@@ -69,10 +69,7 @@ final class PlanWatch implements WatchView {
             if (!isSynced) {
                 return 0;
             }
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND,
-                    "there is no plan " + planId,
-                    "To list the plans: omnirelay mesh shards rebalance list");
+            throw PlanErrors.notFound(planId);
         }
         return switch (plan.getState()) {
             case REBALANCE_PLAN_STATE_FAILED -> MOVES_FAILED_EXIT_CODE;

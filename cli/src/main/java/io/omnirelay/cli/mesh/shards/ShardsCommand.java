@@ -129,7 +129,7 @@ public final class ShardsCommand {
                 .build();
         if (watch.enabled) {
             if (holder != null) {
-                throw OptionValues.invalid("--holder", holder, "either --holder or --watch");
+                throw OptionValues.conflict("--holder", "--watch");
             }
             return mesh.watch(request, WatchedKind.SHARDS, flags);
         }
@@ -238,7 +238,7 @@ public final class ShardsCommand {
     }
 
     @IgnoredOptions("--consistency")
-    @Command(description = "Creates the shards shard-0, shard-1, …, skipping those that exist.")
+    @Command(description = "Creates the shards shard-0, shard-1 and so on, skipping those that exist.")
     int create(
             @Parameters(paramLabel = "NAMESPACE", description = "The shards' namespace.") String namespace,
             @Option(names = "--count", required = true, paramLabel = "N", description = "Total number of shards.")
@@ -270,7 +270,7 @@ public final class ShardsCommand {
                             .out()
                             .println((dryRun ? "would create " : "created ") + created.size() + " of " + count
                                     + " shards in " + namespace
-                                    + (created.size() < count ? "; the others exist already" : "")));
+                                    + (created.size() < count ? "; the others already exist" : "")));
         }
         return 0;
     }
@@ -289,7 +289,7 @@ public final class ShardsCommand {
             @Option(
                             names = "--strategy",
                             paramLabel = "ID",
-                            description = "Placement strategy: rendezvous, ring, locality, …")
+                            description = "Placement strategy, such as rendezvous, ring or locality.")
                     @Nullable
                     String strategy,
             @Option(names = "--owner", paramLabel = "PEER") @Nullable String owner,

@@ -34,14 +34,14 @@ final class SimulationView {
     static SimulationNode parseNode(String text) {
         Matcher matcher = NODE_PATTERN.matcher(text);
         if (!matcher.matches()) {
-            throw new TypeConversionException("'" + text + "' is not ID[=WEIGHT][@REGION[/ZONE]]");
+            throw new TypeConversionException("--sim-node: '" + text + "' is not ID[=WEIGHT][@REGION[/ZONE]]");
         }
         SimulationNode.Builder node = SimulationNode.newBuilder().setNodeId(matcher.group(1));
         if (matcher.group(2) != null) {
             try {
                 node.setWeight(Double.parseDouble(matcher.group(2)));
             } catch (NumberFormatException e) {
-                throw new TypeConversionException("'" + matcher.group(2) + "' is not a weight");
+                throw new TypeConversionException("--sim-node: '" + matcher.group(2) + "' is not a weight");
             }
         }
         return node.setRegion(Texts.orEmpty(matcher.group(3)))

@@ -141,7 +141,7 @@ public final class LiveTable<E extends Message> implements WatchView {
                 new ArrayList<>(table.toString(StandardCharsets.UTF_8).lines().toList());
         int hiddenRows = records.size() - visibleRows();
         if (hiddenRows > 0) {
-            lines.add("… and " + hiddenRows + " more");
+            lines.add("and " + hiddenRows + " more");
         }
         String status =
                 "revision " + revision + ", " + records.size() + (records.size() == 1 ? " record, " : " records, ")

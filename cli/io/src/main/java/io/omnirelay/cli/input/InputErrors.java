@@ -1,0 +1,56 @@
+package io.omnirelay.cli.input;
+import java.io.IOException;
+import io.omnirelay.cli.output.FileErrors;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import java.nio.charset.Charset;
+
+/** The errors for input files that cannot be read or parsed. {@link OptionValues} has those for options. */
+public final class InputErrors {
+    private InputErrors() {}
+
+    static RegistryException unreadable(String name, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                name + " cannot be read: " + FileErrors.reason(cause),
+                "Specify a YAML or JSON file, or - for standard input.",
+                cause);
+    }
+
+    public static RegistryException wrongEncoding(String file, Charset charset, long line) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + " is not valid " + charset + " in line " + line,
+                "Find out its encoding, such as windows-1252, windows-1251, gbk or shift_jis, and convert it with"
+                            + " iconv -f ENCODING -t utf-8. Check that line afterwards, because a wrong encoding garbles"
+                            + " the text without an error.");
+    }
+
+    static RegistryException tooLarge(String file, int bytesMax) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + " is larger than " + (bytesMax >> 20) + " MiB",
+                "For a file of records, use omnirelay mesh import, which has no size limit.");
+    }
+
+    static RegistryException empty(String file) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + " is empty",
+                "Provide YAML or JSON content.");
+    }
+
+    static RegistryException malformed(String file, String syntaxError) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + " is malformed: " + syntaxError,
+                "Nothing was sent. Correct the file.");
+    }
+
+    public static RegistryException invalidContent(String file, String problems) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + ": " + problems,
+                "Nothing was sent. Correct the file.");
+    }
+}

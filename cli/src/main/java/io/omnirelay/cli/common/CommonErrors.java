@@ -1,0 +1,103 @@
+package io.omnirelay.cli.common;
+import java.time.Duration;
+import io.omnirelay.cli.output.Names;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.cli.installation.Installation;
+import io.meshkit.api.ErrorCode;
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.RegistryException;
+
+/** The errors that many commands share: of contexts, common options, feature levels and waiting. */
+final class CommonErrors {
+    private CommonErrors() {}
+
+    static RegistryException unreadableContext(ContextResolver context, IOException cause) {
+        String problem = context.clientYaml() + " cannot be read: " + FileErrors.reason(cause);
+        String message = switch (context.source()) {
+            case OPTION -> problem;
+            case ENVIRONMENT -> ContextResolver.VARIABLE + ": " + problem;
+            case STARTED_LAST -> "failed to load the most recently used context: " + problem;
+            case DEFAULT -> Files.exists(context.clientYaml()) ? problem : "no quorum is configured";
+        };
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, contextHint(context), cause);
+    }
+
+    private static String contextHint(ContextResolver context) {
+        if (context.source() != ContextResolver.Source.DEFAULT) {
+            return "Specify the client.yaml of a quorum, or its directory, or a name from omnirelay context list.";
+        }
+        String selection = "with --context or " + ContextResolver.VARIABLE + ".";
+        return Installation.ofProcess().hasServer()
+                ? "Start one with `omnirelay quorum up`, or select one " + selection
+                : "Request a client.yaml from the registry's administrator, and select it " + selection;
+    }
+
+    static RegistryException stateDirectoryNotWritable(Path path, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INTERNAL,
+                "cannot write to the state directory " + path + ": " + FileErrors.reason(cause),
+                "Set OMNIRELAY_STATE_DIR to a writable directory.",
+                cause);
+    }
+
+    static RegistryException invalidTemplate(IllegalArgumentException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--output: " + cause.getMessage(),
+                "Specify a template such as -o jsonpath='{.peers[*].id}'. To see the fields, use -o json.",
+                cause);
+    }
+
+    static RegistryException invalidHost(String host) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "'" + host + "' is not a valid host",
+                "Specify a reachable host name, IPv4 address or IPv6 address, without a port or a zone.");
+    }
+
+    static RegistryException nothingToUpdate() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "nothing to update",
+                "Specify at least one field, or --file.");
+    }
+
+    static RegistryException levelTooLow(String option, int level, int currentLevel) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                option + " needs feature level " + level + ", but the quorum is at level " + currentLevel,
+                "Upgrade all members, and then run: omnirelay quorum upgrade finalize");
+    }
+
+    static RegistryException levelTooLowForFields(int level) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the request sets fields that need feature level " + level + ", but the quorum is at a lower level",
+                "Omit the newer fields: locks (bindings); roles, anyRole, clusters and the Envoy settings" + " (services); peerRoles (rebalance policies); unhealthyFor and cooldown (clusters). Or" + " upgrade all members, and then run: omnirelay quorum upgrade finalize");
+    }
+
+    static RegistryException levelNotReadable(String option, int level) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                option + " needs feature level " + level + ", and this credential may not read the quorum's status to check the level",
+                "Run the command with an administrator's credential.");
+    }
+
+    static RegistryException stalled(Poller.UnmetCondition condition, Duration waited) {
+        return stoppedWaiting("nothing has changed for ", condition, waited);
+    }
+
+    static RegistryException timedOut(Poller.UnmetCondition condition, Duration waited) {
+        return stoppedWaiting("not done after ", condition, waited);
+    }
+
+    private static RegistryException stoppedWaiting(String prefix, Poller.UnmetCondition condition, Duration waited) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                prefix + Names.format(Durations.fromMillis(waited.toMillis())) + ": " + condition.errorText(),
+                "The operation continues without this command. To wait again, repeat the command, with a" + " longer --timeout if needed.");
+    }
+}

@@ -1,0 +1,99 @@
+package io.omnirelay.cli.mesh.access;
+import java.time.Duration;
+import java.io.IOException;
+import java.nio.file.Path;
+import io.omnirelay.cli.output.FileErrors;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+
+/** The errors of the {@code mesh access} commands. */
+final class AccessErrors {
+    private AccessErrors() {}
+
+    static RegistryException accessKindMissing() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--as is missing",
+                "Specify the kind of access with --as, or grant only locks with --lock.");
+    }
+
+    static RegistryException auditorWithLock() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--lock cannot be used with --as auditor",
+                "To let the team see who holds a lock, use --as reader.");
+    }
+
+    static RegistryException rolesWithoutApplication() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--role and --calls require --as service or --as worker",
+                "Remove these options, or change --as.");
+    }
+
+    static RegistryException workerWithoutNamespace() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--as worker needs --namespace",
+                "Specify the namespace whose shards the worker owns.");
+    }
+
+    static RegistryException serviceWithoutRole() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--as service needs --role",
+                "Specify the peer role in which the service registers.");
+    }
+
+    static RegistryException serviceWithNamespace() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--namespace cannot be used with --as service",
+                "For a service that owns shards, use --as worker --role.");
+    }
+
+    static RegistryException applicationWithCluster() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--cluster cannot be used with --as service or --as worker",
+                "To limit access to a cluster, use: omnirelay mesh access bindings grant");
+    }
+
+    static RegistryException contextNotWritable(Path directory, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot write to " + directory + ": " + FileErrors.describe(cause),
+                "Specify a writable directory with --context-out.",
+                cause);
+    }
+
+    static RegistryException roleWithoutPermissions(String role) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "role " + role + " has no permissions",
+                "Specify at least one --permission, or a --file with permissions.");
+    }
+
+    static RegistryException accessDirectoryMissing(Path accessFile) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the directory of " + accessFile + " does not exist",
+                "Specify the file set as access.file in the node's server.yaml.");
+    }
+
+    static RegistryException restoreNotAccepted(Path requestFile, Duration wait) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the leader did not accept the restore request " + requestFile + " within " + wait.toSeconds() + " s",
+                "Run this on the leader's machine, or on each machine in turn. If a node rejected the file, its"
+                                    + " log says why.");
+    }
+
+    static RegistryException restoreRequestNotWritable(Path requestFile, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot write " + requestFile + ": " + FileErrors.reason(cause),
+                "Run the command as the user who runs the node, or as root.",
+                cause);
+    }
+}

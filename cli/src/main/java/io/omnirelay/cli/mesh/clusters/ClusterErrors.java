@@ -1,0 +1,90 @@
+package io.omnirelay.cli.mesh.clusters;
+import io.meshkit.v1.PreflightCheck;
+import java.util.stream.Collectors;
+import io.meshkit.v1.Region;
+import java.nio.file.Path;
+import java.util.List;
+import io.meshkit.v1.RegionState;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+
+/** The errors of the {@code mesh clusters} and {@code mesh replication} commands. */
+final class ClusterErrors {
+    private ClusterErrors() {}
+
+    static RegistryException pauseWithoutPlannedFailover() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--pause-max applies only to a planned failover to a region",
+                "Remove the option.");
+    }
+
+    static RegistryException demotionForRegion() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--from applies only to the promotion of a cluster, not of a region",
+                "Remove the option.");
+    }
+
+    static RegistryException emergencyForRegion(String region) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--emergency applies only to clusters, but " + region + " is a region",
+                "Remove the option for a failover without data loss; if the primary is down, use --force.");
+    }
+
+    static RegistryException primaryUnreachable(RegistryException cause) {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "the primary region is unavailable: " + cause.detail().getMessage(),
+                "A planned failover needs the primary. If it is down, use --force --dry-run to see what may be lost.",
+                cause);
+    }
+
+    static RegistryException noFormerPrimary(String primary) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "there is no region to fail back to: " + primary + " has always been the primary",
+                "To promote another region, run: omnirelay mesh clusters promote REGION");
+    }
+
+    static RegistryException preflightFailed(String region, List<PreflightCheck> failedChecks) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                region + " cannot be promoted: " + failedChecks.getFirst().getFound(),
+                failedChecks.stream()
+                                .map(PreflightCheck::getHint)
+                                .distinct()
+                                .collect(Collectors.joining("\n")));
+    }
+
+    static RegistryException regionNotFound(String name, List<Region> regions) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "region " + name + " not found",
+                "Specify one of: " + regions.stream().map(Region::getName).collect(Collectors.joining(", ")) + ".");
+    }
+
+    static RegistryException regionLookupFailed(String name, Path clientYaml, RegistryException cause) {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "failed to get the address of region " + name + " from the quorum in " + clientYaml + ": " + cause.detail().getMessage(),
+                "Specify the client.yaml of " + name + " with --context.",
+                cause);
+    }
+
+    static RegistryException severalRegionsWithLostChanges(List<String> regions) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the regions " + String.join(" and ", regions) + " may hold lost changes",
+                "Specify one of them: omnirelay mesh replication lost REGION");
+    }
+
+    static RegistryException lostChangesIncomplete(RegionState region, long savedCount) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "cannot save all changes that the forced failover lost: the history of " + region.getRegion() + " holds only " + savedCount + " of " + region.getLostRecords() + " lost changes",
+                "Nothing was dropped. Export the region's records (omnirelay mesh export, with its context), then"
+                                + " repeat this command with --incomplete.");
+    }
+}

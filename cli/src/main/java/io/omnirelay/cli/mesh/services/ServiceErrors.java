@@ -1,0 +1,46 @@
+package io.omnirelay.cli.mesh.services;
+import java.io.IOException;
+import java.nio.file.Path;
+import io.omnirelay.cli.output.FileErrors;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+
+/** The errors of the {@code mesh services} commands. */
+final class ServiceErrors {
+    private ServiceErrors() {}
+
+    static RegistryException restrictionMissing() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "no restriction is given",
+                "Specify --role, --selector, --cluster or --any-role.");
+    }
+
+    static RegistryException sdsDirectoryWithoutEnvoy() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "--sds-directory applies only to envoy",
+                "Omit --sds-directory.");
+    }
+
+    static RegistryException nodeJsNotSupported() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the xDS client of Node.js cannot connect to the registry, because it does not support a" + " custom CA",
+                "Use DNS or ResolveService, or a proxy on loopback as docs/guides/discovery-recipes.md describes.");
+    }
+
+    static RegistryException certificateMissing(String clientType) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                clientType + " needs a certificate and a CA, but the selected client.yaml does not have both",
+                "Get them with omnirelay mesh bootstrap join, then pass its output directory to --context.");
+    }
+
+    static RegistryException sdsDirectoryNotWritable(Path directory, IOException error) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot write Envoy's SDS files to " + directory + ": " + FileErrors.reason(error),
+                "Specify a writable directory with --sds-directory.");
+    }
+}
