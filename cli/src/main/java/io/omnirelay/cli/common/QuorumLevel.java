@@ -32,13 +32,23 @@ public final class QuorumLevel {
 
     private QuorumLevel() {}
 
+    /** Returns true if the quorum is at the first release's level, and false if the caller may not read the level. */
+    public static boolean isKnownToBeAtFirstLevel(Session session) {
+        return isKnownToBeBelow(session, LEVEL_2);
+    }
+
+    /** Returns true if the quorum is at the first release's level, or if the caller may not read the level. */
+    public static boolean mayBeAtFirstLevel(Session session) {
+        return !isKnownToReach(session, LEVEL_2);
+    }
+
     /**
      * Returns true if the quorum is at the first release's level.
      *
      * @param resultIfForbidden the result if the caller lacks permission to read the level
      */
     public static boolean isAtFirstLevel(Session session, boolean resultIfForbidden) {
-        return isBelow(session, LEVEL_2, resultIfForbidden);
+        return resultIfForbidden ? mayBeAtFirstLevel(session) : isKnownToBeAtFirstLevel(session);
     }
 
     /**
@@ -46,7 +56,7 @@ public final class QuorumLevel {
      * release would ignore the limit and grant too much.
      */
     public static boolean hasPeerRoles(Session session) {
-        return !isBelow(session, PEER_ROLES_LEVEL, true);
+        return isKnownToReach(session, PEER_ROLES_LEVEL);
     }
 
     /**
@@ -69,7 +79,7 @@ public final class QuorumLevel {
      * level.
      */
     public static void requireRestrictionsSupported(Session session, Message message) {
-        if (usesLevel4Restriction(message) && isBelow(session, LEVEL_4, false)) {
+        if (usesLevel4Restriction(message) && isKnownToBeBelow(session, LEVEL_4)) {
             throw CommonErrors.levelTooLowForFields(LEVEL_4);
         }
     }
@@ -101,11 +111,11 @@ public final class QuorumLevel {
 
     /** Returns true if services and policies can filter peers (level 4), and false if the level cannot be read. */
     public static boolean hasSelectionLimits(Session session) {
-        return !isBelow(session, LEVEL_4, true);
+        return isKnownToReach(session, LEVEL_4);
     }
 
     public static boolean hasRenewableTokens(Session session) {
-        return !isBelow(session, LEVEL_4, true);
+        return isKnownToReach(session, LEVEL_4);
     }
 
     /** Throws unless tokens can be renewable. An earlier release would silently issue one with a fixed expiry. */
@@ -122,8 +132,12 @@ public final class QuorumLevel {
         }
     }
 
-    private static boolean isBelow(Session session, int level, boolean resultIfForbidden) {
-        return currentLevel(session).map(current -> current < level).orElse(resultIfForbidden);
+    private static boolean isKnownToBeBelow(Session session, int level) {
+        return currentLevel(session).filter(current -> current < level).isPresent();
+    }
+
+    private static boolean isKnownToReach(Session session, int level) {
+        return currentLevel(session).filter(current -> current >= level).isPresent();
     }
 
     /** Returns the quorum's feature level, or empty if the caller lacks permission to read it. */

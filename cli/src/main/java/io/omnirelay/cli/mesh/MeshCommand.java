@@ -156,8 +156,7 @@ public final class MeshCommand {
                 : streams.canRedraw() && global.rows() != Rows.NAMES
                         ? new LiveTable<>(streams().withHeaders(true), watchedKind, streams.window())
                         : new RowView<>(streams(), watchedKind);
-        // With true, the watch reloads the whole list instead of failing if its revisions were compacted.
-        return WatchRun.run(this, watchedKind.toWatchRequest(list), true, view);
+        return WatchRun.run(this, watchedKind.toWatchRequest(list), WatchRun.OnCompaction.RELOAD, view);
     }
 
     public <E extends Message> void printListDocument(

@@ -18,23 +18,27 @@ import org.jspecify.annotations.Nullable;
 public final class WatchRun {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+    /** What a watch does if the revisions that it needs were compacted. */
+    public enum OnCompaction {
+        RELOAD,
+        FAIL
+    }
+
     private WatchRun() {}
 
     /**
      * Runs the watch until it ends, and returns the exit code.
      *
      * @param request the request of a WatchService RPC
-     * @param resync what to do if the needed revisions were compacted: true to reload the whole state, false to fail
-     *     with COMPACTED
      * @throws RegistryException if the watch fails, or no node accepts it within the call's timeout
      */
-    public static int run(MeshCommand mesh, Message request, boolean resync, WatchView view) {
+    public static int run(MeshCommand mesh, Message request, OnCompaction onCompaction, WatchView view) {
         try (Session session = mesh.session();
                 BlockingWatch watch = session.client()
                         .blockingWatch(
                                 session.withReadOptions(request),
                                 WatchSettings.DEFAULT
-                                        .withResync(resync)
+                                        .withResync(onCompaction == OnCompaction.RELOAD)
                                         .withNode(mesh.global().node()));
                 Interrupt interrupt = new Interrupt(watch::close, mesh.streams(), view.interruptedExitCode())) {
             try {

@@ -103,6 +103,10 @@ final class TeamBindings {
         return newBinding(READ_ROLE, DISCOVERY_RPCS).addAllPeerRoles(peerRoles).build();
     }
 
+    static Binding discoverAllRoles() {
+        return discover(List.of());
+    }
+
     static Binding readConfig(List<String> documents) {
         return newBinding(READ_ROLE, CONFIG_READ_RPCS).addAllConfigs(documents).build();
     }

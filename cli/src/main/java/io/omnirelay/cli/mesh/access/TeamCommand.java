@@ -337,8 +337,7 @@ public final class TeamCommand implements Callable<Integer> {
                 .distinct()
                 .toList();
         if (accessKind == AccessKind.service && discoverableRoles == null) {
-            // An empty list means all peer roles.
-            bindings.add(TeamBindings.discover(List.of()));
+            bindings.add(TeamBindings.discoverAllRoles());
         } else if (!visibleRoles.isEmpty()) {
             bindings.add(TeamBindings.discover(visibleRoles));
         }

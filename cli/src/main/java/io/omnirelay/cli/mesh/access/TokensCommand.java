@@ -180,21 +180,23 @@ public final class TokensCommand {
                 QuorumLevel.requireRenewableTokens(session);
             }
         }
-        // The arguments extract the token's label, secret and result from the response, and revoke the token if its
-        // secret cannot be printed.
         return new TokenIssuer<>(
                         access.mesh,
                         (IssueTokenResponse issueResponse) ->
                                 "token " + issueResponse.getToken().getId(),
                         IssueTokenResponse::getSecret,
                         IssueTokenResponse::getResult,
-                        (session, issueResponse) -> session.call(
+                        TokensCommand::revokeUndelivered)
+                .issue(AccessServiceGrpc.getIssueTokenMethod(), request.build(), secretOnly, flags);
+    }
+
+    private static void revokeUndelivered(Session session, IssueTokenResponse issueResponse) {
+        session.call(
                                 AccessServiceGrpc.getRevokeTokenMethod(),
                                 RevokeTokenRequest.newBuilder()
                                         .setId(issueResponse.getToken().getId())
                                         .build(),
-                                TokenIssuer.REVOKE_OPTIONS))
-                .issue(AccessServiceGrpc.getIssueTokenMethod(), request.build(), secretOnly, flags);
+                                TokenIssuer.REVOKE_OPTIONS);
     }
 
     @Command(

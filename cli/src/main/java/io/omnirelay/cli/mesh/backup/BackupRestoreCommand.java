@@ -68,6 +68,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
      */
     private static final int RECOVERY_LEVEL = 3;
 
+    private static final long NO_RATE_LIMIT = 0;
+
     @ParentCommand
     BackupCommand parent;
 
@@ -283,8 +285,7 @@ public final class BackupRestoreCommand implements Callable<Integer> {
             Path candidate = Path.of("before-restore-" + seconds + ".backup");
             file = Files.exists(candidate) ? null : candidate;
         }
-        // 0 means no rate limit.
-        BackupSaver saver = new BackupSaver(session, parent.mesh.streams(), 0);
+        BackupSaver saver = new BackupSaver(session, parent.mesh.streams(), NO_RATE_LIMIT);
         if (OutputFile.isStream(file)) {
             OutputFile.write(file, saver::toStream);
         } else {

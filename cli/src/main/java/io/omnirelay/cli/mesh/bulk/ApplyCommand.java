@@ -1,4 +1,5 @@
 package io.omnirelay.cli.mesh.bulk;
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.imports.Importer.OnExisting;
@@ -32,7 +33,6 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        // The last argument prints each changed record.
-        return flags.run(mesh, file, OnExisting.UPDATE, dryRun, true).exitCode();
+        return flags.run(mesh, file, OnExisting.UPDATE, dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES).exitCode();
     }
 }

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.mesh.bulk;
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.input.OptionValues;
@@ -80,8 +81,7 @@ public final class ConfigImportCommand implements Callable<Integer> {
                 && (!format.matches("(?i)ya?ml|properties") || sourceSystem.equals("etcd") || targetDocument != null)) {
             throw OptionValues.invalid("--format", format, "yaml or properties, and only with --from consul-kv and without --into");
         }
-        // Runs the import and prints the results. "true" also prints each document that changes.
-        return flags.run(config.mesh(), file, this::readRecords, mode.onExisting(), mode.dryRun, true)
+        return flags.run(config.mesh(), file, this::readRecords, mode.onExisting(), mode.dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES)
                 .exitCode();
     }
 

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.mesh.bulk;
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
@@ -35,8 +36,7 @@ public final class DiffCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        // The two booleans select a dry run that prints each changed record.
-        ImportSummary summary = flags.run(mesh, file, OnExisting.UPDATE, true, true);
+        ImportSummary summary = flags.run(mesh, file, OnExisting.UPDATE, Action.PREVIEW_CHANGES);
         boolean differs = summary.count(Outcome.CREATED) + summary.count(Outcome.CHANGED) > 0;
         return summary.exitCode() != 0 ? summary.exitCode() : differs ? 1 : 0;
     }

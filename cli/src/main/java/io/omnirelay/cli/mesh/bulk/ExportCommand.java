@@ -81,9 +81,7 @@ public final class ExportCommand implements Callable<Integer> {
         Streams streams = mesh.streams();
         List<RecordAdapter> kinds = new ArrayList<>(RecordAdapters.selectByListNames(onlyKinds));
         try (Session session = Session.open(mesh.global(), streams, PAGE_TIMEOUT_DEFAULT)) {
-            // The feature level is the cluster-wide version, raised after each upgrade. If the caller may not read it,
-            // assume that it is above 1.
-            if (onlyKinds == null && QuorumLevel.isAtFirstLevel(session, false)) {
+            if (onlyKinds == null && QuorumLevel.isKnownToBeAtFirstLevel(session)) {
                 // At feature level 1 these kinds cannot exist, and servers of the first release have no RPC to list
                 // them.
                 kinds.remove(RecordAdapters.REBALANCE_POLICY);

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.mesh.bulk;
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 
 import io.omnirelay.cli.mesh.MeshCommand;
 import java.util.concurrent.Callable;
@@ -35,8 +36,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        // The last argument is printChanges: only a dry run prints each record that would change.
-        return flags.run(mesh, file, mode.onExisting(), mode.dryRun, mode.dryRun)
+        return flags.run(mesh, file, mode.onExisting(), mode.dryRun ? Action.PREVIEW_CHANGES : Action.APPLY)
                 .exitCode();
     }
 }

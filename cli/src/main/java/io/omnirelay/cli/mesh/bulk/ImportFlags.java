@@ -67,8 +67,15 @@ final class ImportFlags {
     @Nullable
     String ticket;
 
-    ImportSummary run(MeshCommand mesh, RecordsFile file, OnExisting onExisting, boolean dryRun, boolean printChanges) {
-        return run(mesh, file.name(), () -> file.open(mesh.streams()), onExisting, dryRun, printChanges);
+    /** Whether an import changes the registry, and whether it prints each change besides the summary. */
+    enum Action {
+        PREVIEW_CHANGES,
+        APPLY_AND_PRINT_CHANGES,
+        APPLY
+    }
+
+    ImportSummary run(MeshCommand mesh, RecordsFile file, OnExisting onExisting, Action action) {
+        return run(mesh, file.name(), () -> file.open(mesh.streams()), onExisting, action);
     }
 
     /**
@@ -76,19 +83,18 @@ final class ImportFlags {
      *
      * @param file the file name for the default audit reason
      * @param source opens the file
-     * @param dryRun true to change nothing
-     * @param printChanges true to print each record that changes
      */
     ImportSummary run(
             MeshCommand mesh,
             String file,
             Supplier<Records> source,
             OnExisting onExisting,
-            boolean dryRun,
-            boolean printChanges) {
+            Action action) {
         if (concurrency < 1 || concurrency > 1024) {
             throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "a number from 1 to 1024");
         }
+        boolean dryRun = action == Action.PREVIEW_CHANGES;
+        boolean printChanges = action != Action.APPLY;
         Streams streams = mesh.streams();
         Format format = mesh.global().format();
         String id = importId == null ? UUID.randomUUID().toString() : importId;
@@ -97,9 +103,7 @@ final class ImportFlags {
         try (Records records = source.get();
                 Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)) {
             RecordClient recordClient = new RecordClient(session.client(), session.settings());
-            // The feature level is the cluster-wide version, raised after each upgrade. If the caller may not read it,
-            // assume level 1.
-            boolean isFirstFeatureLevel = QuorumLevel.isAtFirstLevel(session, true);
+            boolean isFirstFeatureLevel = QuorumLevel.mayBeAtFirstLevel(session);
             // In balanced namespaces the registry assigns shard owners, so existing shards keep theirs. requireLimits
             // rejects a record with a restriction that the quorum's feature level would not enforce.
             Importer importer = new Importer(

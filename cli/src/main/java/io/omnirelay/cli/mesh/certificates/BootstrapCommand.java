@@ -220,21 +220,23 @@ public final class BootstrapCommand {
         if (limits.expectedKeySha256 != null) {
             request.getExpectedBuilder().setPublicKeySha256(parseSha256(limits.expectedKeySha256));
         }
-        // TokenIssuer sends the request and prints the secret. If the secret cannot be written, it revokes the token
-        // with the last argument.
         return new TokenIssuer<>(
                         mesh,
                         (IssueJoinTokenResponse issueResponse) ->
                                 "join token " + issueResponse.getJoinToken().getId(),
                         IssueJoinTokenResponse::getSecret,
                         IssueJoinTokenResponse::getResult,
-                        (session, issueResponse) -> session.call(
+                        BootstrapCommand::revokeUndelivered)
+                .issue(BootstrapServiceGrpc.getIssueJoinTokenMethod(), request.build(), secretOnly, flags);
+    }
+
+    private static void revokeUndelivered(Session session, IssueJoinTokenResponse issueResponse) {
+        session.call(
                                 BootstrapServiceGrpc.getRevokeJoinTokenMethod(),
                                 RevokeJoinTokenRequest.newBuilder()
                                         .setId(issueResponse.getJoinToken().getId())
                                         .build(),
-                                TokenIssuer.REVOKE_OPTIONS))
-                .issue(BootstrapServiceGrpc.getIssueJoinTokenMethod(), request.build(), secretOnly, flags);
+                                TokenIssuer.REVOKE_OPTIONS);
     }
 
     private static ByteString parseSha256(String hex) {

@@ -84,12 +84,11 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                 // The history is newest first, so this compares the previous version with the current one.
                 return printDiff(historySide(documents, history, 1), historySide(documents, history, 0));
             }
-            // A null revision reads the current version.
-            ConfigDocument oldVersion = documents.read(name, revisions.isEmpty() ? null : revisions.getFirst());
+            ConfigDocument oldVersion = revisions.isEmpty() ? documents.readCurrent(name) : documents.read(name, revisions.getFirst());
             return printDiff(
                     Side.of(oldVersion),
                     file == null
-                            ? Side.of(documents.read(name, revisions.size() == 2 ? revisions.getLast() : null))
+                            ? Side.of(revisions.size() == 2 ? documents.read(name, revisions.getLast()) : documents.readCurrent(name))
                             : readLocalSide(file, oldVersion));
         }
     }

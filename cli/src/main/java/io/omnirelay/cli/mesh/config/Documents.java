@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  * the {@code mesh config} commands.
  */
 record Documents(MeshCommand mesh, Session session) {
-    /** Returns the document at a revision, or its current version if {@code revision} is null. */
-    ConfigDocument read(String name, @Nullable Long revision) {
-        return revision == null
-                ? getCurrent(name).getConfig()
-                : getVersion(name, revision).getConfig();
+    ConfigDocument readCurrent(String name) {
+        return getCurrent(name).getConfig();
+    }
+
+    ConfigDocument read(String name, long revision) {
+        return getVersion(name, revision).getConfig();
     }
 
     GetConfigResponse getCurrent(String name) {

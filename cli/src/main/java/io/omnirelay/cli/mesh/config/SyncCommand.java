@@ -1,4 +1,5 @@
 package io.omnirelay.cli.mesh.config;
+import picocli.CommandLine.ExitCode;
 
 import io.meshkit.v1.ConfigDocument;
 import io.omnirelay.cli.common.IgnoredOptions;
@@ -86,11 +87,11 @@ public final class SyncCommand implements Callable<Integer> {
                     "a regular file, or print the document with omnirelay mesh config get");
         }
         Path target = OutputFile.resolveLinks(outputFile);
-        // resolveSibling("") is the directory that contains the target.
+        Path directory = target.resolveSibling("");
         boolean isUsable = Files.exists(target)
                 ? Files.isRegularFile(target)
-                        && (Files.isWritable(target) || Files.isWritable(target.resolveSibling("")))
-                : Files.isDirectory(target.resolveSibling("")) && Files.isWritable(target.resolveSibling(""));
+                        && (Files.isWritable(target) || Files.isWritable(directory))
+                : Files.isDirectory(directory) && Files.isWritable(directory);
         if (!isUsable) {
             throw OptionValues.invalid(
                     "--out",
@@ -107,8 +108,7 @@ public final class SyncCommand implements Callable<Integer> {
         try (Session session = config.mesh.session()) {
             if (once) {
                 try (TokenRenewal _ = new TokenRenewal(session.client())) {
-                    // A null revision reads the current version.
-                    ConfigDocument document = new Documents(config.mesh, session).read(name, null);
+                    ConfigDocument document = new Documents(config.mesh, session).readCurrent(name);
                     boolean isWritten = file.write(document);
                     if (!file.reloadIfDue(document) && !isWritten) {
                         file.report(document, "unchanged");
@@ -117,8 +117,7 @@ public final class SyncCommand implements Callable<Integer> {
                 return 0;
             }
             ConfigSync sync = new ConfigSync(name, file, streams);
-            // Ctrl-C or SIGTERM stops the sync with exit code 0.
-            try (Interrupt interrupt = new Interrupt(sync::stop, streams, 0);
+            try (Interrupt interrupt = new Interrupt(sync::stop, streams, ExitCode.OK);
                     Signals hangUp = Signals.only("HUP", sync::reload);
                     // The session closes first, so that the registry drops this process's report of which version it
                     // has applied before a signal ends the process.

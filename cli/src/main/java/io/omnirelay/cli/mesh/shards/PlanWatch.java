@@ -39,14 +39,12 @@ final class PlanWatch implements WatchView {
         Format format = mesh.global().format();
         PlanWatch watch = new PlanWatch(
                 planId, format == Format.TABLE ? new PlanView(mesh.streams()) : new LineView(mesh.streams(), format));
-        // true: reload the plan instead of failing if the revisions that the watch needs were compacted.
         int exitCode = WatchRun.run(
                 mesh,
                 WatchRequest.newBuilder()
                         .addKinds("rebalance_plan")
                         .setName(planId)
-                        .build(),
-                true,
+                        .build(), WatchRun.OnCompaction.RELOAD,
                 watch);
         return exitCode == 0 ? watch.exitCode() : exitCode;
     }
