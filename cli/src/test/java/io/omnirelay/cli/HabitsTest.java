@@ -19,7 +19,7 @@ class HabitsTest extends CommandFixture {
         Cli plain = new Cli(directory.resolve("state"));
         String clientYaml = registry.server().context().toString();
         plain.ok("context", "add", "prod", clientYaml);
-        assertThat(plain.run("mesh", "peers", "list").err()).contains("no quorum is known");
+        assertThat(plain.run("mesh", "peers", "list").err()).contains("no quorum is configured");
 
         plain.ok("--context", "prod", "mesh", "peers", "list");
         plain.ok("context", "use", "prod");
@@ -33,7 +33,7 @@ class HabitsTest extends CommandFixture {
                 .contains(directory.resolve("state/quorum").toString());
 
         plain.ok("context", "delete", "prod");
-        assertThat(plain.run("mesh", "peers", "list").err()).contains("no quorum is known");
+        assertThat(plain.run("mesh", "peers", "list").err()).contains("no quorum is configured");
     }
 
     @Test

@@ -106,7 +106,7 @@ class RegionsIT {
                 .contains("already the region us");
         assertThat(typed(6, "mesh clusters failback --yes" + WHY)).contains("eu has always been the primary");
         assertThat(typed(6, "mesh clusters promote us --force --yes" + WHY)).containsPattern("primary +FAILED");
-        assertThat(typed(4, "mesh clusters promote ap --force --yes" + WHY)).contains("Known regions: eu, us");
+        assertThat(typed(4, "mesh clusters promote ap --force --yes" + WHY)).contains("Specify one of: eu, us");
         assertThat(typed(2, "mesh clusters promote us" + WHY)).contains("not confirmed");
         typed(6, "mesh replication rejoin eu --yes");
         typed(0, "mesh replication fence --yes" + AT_US);

@@ -56,9 +56,9 @@ class FileRefusalsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    {"a": 1 // one;}        | line 1, column 9: malformed: JSON does not allow comments
-                    a: 1;b: @version@       | line 2, column 4: malformed: a Maven placeholder
-                    a: 1;# \u0092           | line 2, column 3: malformed: the control character
+                    {"a": 1 // one;}        | malformed: line 1, column 9: JSON does not allow comments
+                    a: 1;b: @version@       | malformed: line 2, column 4: a Maven placeholder
+                    a: 1;# \u0092           | malformed: line 2, column 3: the control character
                     """)
     void malformedText_isRefusedWithItsCause(String lines, String message) {
         String text = lines.replace(';', '\n');

@@ -108,7 +108,7 @@ class InputLimitsTest {
         JsonPathTemplate template =
                 JsonPathTemplate.parse("{range $[*]}".repeat(12) + "x".repeat(10_000) + "{end}".repeat(12));
 
-        assertThatThrownBy(() -> template.apply("[1,2,3,4,5,6,7,8,9]")).hasMessageContaining("expands too far");
+        assertThatThrownBy(() -> template.apply("[1,2,3,4,5,6,7,8,9]")).hasMessageContaining("selects too many values");
     }
 
     @Test

@@ -256,7 +256,7 @@ class AccessCommandTest {
         Cli.Result result = run("mesh access tokens issue ci --request-id id-1");
         assertThat(result.exitCode()).isZero();
         assertThat(result.out()).contains("replayed from an earlier request");
-        assertThat(result.err()).contains("token t-1 was issued before").contains("revoke it and issue another");
+        assertThat(result.err()).contains("token t-1 was issued by an earlier request").contains("revoke it and issue another");
         Cli.Result only = run("mesh access tokens issue ci --request-id id-1 --secret-only");
         assertThat(only.exitCode()).isEqualTo(ErrorCode.PRECONDITION_FAILED.exitCode());
         assertThat(only.out()).isEmpty();
@@ -386,10 +386,10 @@ class AccessCommandTest {
                         "--as worker", "needs --namespace",
                         "--as service", "needs --role",
                         "--as service --role a --namespace n", "use --as worker --role",
-                        "--as worker --namespace n --cluster eu", "takes no --cluster",
-                        "--as reader --calls a", "are for --as service",
+                        "--as worker --namespace n --cluster eu", "--cluster cannot be used with",
+                        "--as reader --calls a", "require --as service",
                         "--lock a --config b", "--as is missing",
-                        "--as auditor --lock a", "takes no --lock",
+                        "--as auditor --lock a", "--lock cannot be used with",
                         "--lock a", "needs feature level 4",
                         "--as service --role a", "needs feature level 3")
                 .forEach((options, error) -> {
@@ -487,7 +487,7 @@ class AccessCommandTest {
                 "mesh access tokens issue p --ttl 0d|30d",
                 "mesh access tokens issue p --ttl 999999999d|at most",
                 "mesh access tokens issue p --scope-max mesh.root|observe, read, operate, admin",
-                "mesh access tokens issue p --secret-only --dry-run|without --dry-run and --request-approval",
+                "mesh access tokens issue p --secret-only --dry-run|--secret-only and --dry-run cannot be used together",
                 "mesh access can-i CordonPeer --group g|--principal"
             })
     void misuse_exits2WithAHint(String command, String expected) {

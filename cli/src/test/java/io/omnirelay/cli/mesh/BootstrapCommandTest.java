@@ -137,10 +137,10 @@ class BootstrapCommandTest {
                 .isEqualTo(2);
         assertThat(run("mesh bootstrap issue-token --role r --uses 0").err()).contains("--uses");
         assertThat(run("mesh bootstrap issue-token").err()).contains("--role");
-        assertThat(run("mesh bootstrap issue-token --role r --host h").err()).contains("only together with --member");
+        assertThat(run("mesh bootstrap issue-token --role r --host h").err()).contains("--host requires --member");
         assertThat(run("mesh bootstrap issue-token --member n --host h --role r")
                         .err())
-                .contains("without --role");
+                .contains("--member cannot be used with --role");
         assertThat(run("mesh bootstrap issue-token --member n").err()).contains("--host");
         assertThat(run("mesh bootstrap issue-token --role r --expect-key xyz").err())
                 .contains("64 hex digits");

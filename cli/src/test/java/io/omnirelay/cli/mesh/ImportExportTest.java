@@ -240,7 +240,7 @@ class ImportExportTest {
     @Test
     void import_malformed_namesLineAndColumn() throws Exception {
         assertThat(refused("apiVersion: meshkit.io/v1\nkind: Mesh\npeers: [{id: a\n"))
-                .contains("mesh.yaml: line 4, column 1: malformed");
+                .contains("mesh.yaml is malformed: line 4, column 1: ");
         assertThat(refused("{\"apiVersion\": \"meshkit.io/v1\",\n \"kind\": \"Mesh\",,}"))
                 .contains("line 2");
     }
@@ -260,9 +260,10 @@ class ImportExportTest {
                         """))
                 .contains("7 errors")
                 .contains("line 3, column 1: piers: unknown field; did you mean peers?")
-                .contains("line 4, column 27: clusters[0].state: 'sleepy' is not a valid ClusterState. One of: active")
+                .contains("line 4, column 27: clusters[0].state: 'sleepy' is not a valid cluster state."
+ + " Specify one of: active")
                 .contains("line 6, column 13: peers[0].zoen: unknown field; did you mean zone?")
-                .contains("line 7, column 5: peers[1]: 'p' is already on line 6")
+                .contains("line 7, column 5: peers[1]: 'p' is already defined on line 6")
                 .contains("line 8, column 5: peers[2]: id is missing")
                 .contains("peers[3].endpoints: must be a list")
                 .contains("peers[3].health.pending: '1.5' is not a valid int64");

@@ -66,7 +66,7 @@ class MigrationImportTest extends CommandFixture {
 
         assertThat(config("import", "--from", source, "--prefix", "config/shop", export)
                         .err())
-                .contains("left out (2): config/shop-test, config/shop2");
+                .contains("outside that folder (2): config/shop-test, config/shop2");
         assertThat(ok("list", "-o", "name")).isEqualTo("pool\n");
 
         ok("import", "--from", source, "--prefix", "config/shop-", export);

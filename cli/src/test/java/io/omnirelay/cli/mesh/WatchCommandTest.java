@@ -183,7 +183,7 @@ class WatchCommandTest {
         cutAfter("WatchPeers", OPENED, STATE, SYNCED);
         Cli.Result result =
                 cli.with("COLUMNS", "100").with("LINES", "4").typing("").run("mesh", "peers", "list", "--watch");
-        assertThat(result.out()).contains("… and 1 more").doesNotContain("b  ");
+        assertThat(result.out()).contains("and 1 more").doesNotContain("b  ");
     }
 
     @Test

@@ -72,7 +72,7 @@ class JsonPathTemplateTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-                    {.peers[::-1]}                   | does not run forward
+                    {.peers[::-1]}                   | step is not positive
                     {.peers.length()}                | not a valid path at ()
                     {.kind,.peers}                   | not a valid path at ,.peers
                     {.kind .peers}                   | not a valid path

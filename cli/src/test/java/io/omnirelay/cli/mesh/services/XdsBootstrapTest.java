@@ -123,7 +123,7 @@ class XdsBootstrapTest {
         assertThat(of("grpc-java", null)).contains("token_file");
         assertThat(of("grpc-java", Path.of("/pem"))).doesNotContain("token_file");
         assertThatThrownBy(() -> of("grpc", null)).hasMessageContaining("needs a certificate");
-        assertThatThrownBy(() -> of("node", null)).hasMessageContaining("no custom CA");
+        assertThatThrownBy(() -> of("node", null)).hasMessageContaining("does not support a custom CA");
     }
 
     private static Stream<String> servers(String json) {
