@@ -159,7 +159,7 @@ public final class MemoryServer {
                     node = startNode();
                 }
             }
-            default -> throw new IllegalArgumentException("no such order: " + command);
+            default -> throw new IllegalArgumentException("unknown command: " + command);
         }
     }
 

@@ -208,7 +208,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                 // The supervisor is closing the node.
                 return;
             } catch (RuntimeException e) {
-                LOG.warn("this node cannot keep voting until the others can do without it", e);
+                LOG.warn("Failed to keep this corrupted node voting until a repair is safe; restarting it for repair now", e);
             } finally {
                 quarantineEnded.complete(null);
             }
@@ -231,7 +231,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                 // would stop; while it is only blocked, the node keeps voting.
                 quarantineEnded.join();
             } else if (quarantineEnded.isDone()) {
-                LOG.warn("while the corrupted node is being closed, {}: {}", message, cause.toString());
+                LOG.warn("Ignoring a failure while the corrupted node shuts down: {}: {}", message, cause.toString());
             } else {
                 processFatalHandler.fatal(message, cause);
             }
@@ -260,13 +260,13 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                     return;
                 }
                 if (tryRecordRestart(System.nanoTime())) {
-                    LOG.warn("this node is restarting itself: {}", reason);
+                    LOG.warn("This node is restarting itself: {}", reason);
                     restartOnPurpose();
                     return;
                 }
             }
             LOG.error(
-                    "this node has stopped trying to repair itself: {}. Restarting it {} times within an hour has not"
+                    "This node has stopped trying to repair itself: {}. Restarting it {} times within an hour has not"
                             + " helped. If omnirelay quorum status shows a majority that is ready without it, stop it, empty"
                             + " its data directory {} and start it: it then copies their data. Otherwise keep the directory,"
                             + " and check the disk and the network",
@@ -302,7 +302,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
             if (e instanceof StartupException refusal && refusal.exitStatus() == FatalHandler.REMOVED_STATUS) {
                 processFatalHandler.removed(new NodeId(liveConfig.get().node()));
             } else if (!isClosed()) {
-                processFatalHandler.fatal("the node cannot start again in this process", e);
+                processFatalHandler.fatal("the node failed to restart itself", e);
             }
         }
     }

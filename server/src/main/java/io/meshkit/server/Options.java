@@ -34,7 +34,7 @@ record Options(
           --format FORMAT    of those findings: text (default) or json
         Both files are watched: omnirelay server reloads shows which changes a running node has applied,
         omnirelay server reload reloads them immediately.
-        exit codes: 0 stopped as asked, 1 could not start, 2 bad configuration, 69 removed from the
+        exit codes: 0 stopped on request, 1 could not start, 2 bad configuration, 69 removed from the
                     quorum, 70 halted on a failure
         """;
 
@@ -63,7 +63,7 @@ record Options(
                 case "--validate-policy" -> validatePolicy = true;
                 case "--config", "--env-file", "--set", "--format" -> {
                     if (++i == arguments.length) {
-                        throw new ConfigException(List.of(flag + " needs a value"));
+                        throw ServerErrors.missingValue(flag);
                     }
                     if (flag.equals("--set")) {
                         overrides.add(arguments[i]);
@@ -75,11 +75,11 @@ record Options(
                         config = Path.of(arguments[i]);
                     }
                 }
-                default -> throw new ConfigException(List.of("unknown flag " + flag));
+                default -> throw ServerErrors.unknownFlag(flag);
             }
         }
         if (config == null && !validatePolicy) {
-            throw new ConfigException(List.of("--config FILE must be given"));
+            throw ServerErrors.missingConfig();
         }
         return new Options(config, environmentFile, overrides, check, printConfig, validatePolicy, json);
     }
@@ -88,7 +88,7 @@ record Options(
         return switch (format) {
             case "text" -> false;
             case "json" -> true;
-            default -> throw new ConfigException(List.of("--format " + format + ": text or json"));
+            default -> throw ServerErrors.unknownFormat(format);
         };
     }
 

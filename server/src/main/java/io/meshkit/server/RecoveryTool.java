@@ -1,4 +1,5 @@
 package io.meshkit.server;
+import io.meshkit.v1.ErrorDetail;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -88,21 +89,17 @@ public final class RecoveryTool {
         try (OfflineReplica replica = open(task, scratch)) {
             return new RecoveryTool(task, clock, replica).recover();
         } catch (RegistryException e) {
-            return RecoveryReport.newBuilder().setError(e.detail()).build();
+            return failureReport(e.detail());
         } catch (StartupException e) {
-            return failureReport(
-                    e.reason(),
-                    e.hint().equals(StartupException.LOST_DATA_HINT) ? "recover from another source" : e.hint());
+            return failureReport(ServerErrors.sourceUnusable(e));
         } catch (IOException | StorageException e) {
-            return failureReport(
-                    "the recovery has failed: " + e,
-                    "check the source and the free disk space, or recover from another source");
+            return failureReport(ServerErrors.recoveryFailed(e));
         }
     }
 
-    private static RecoveryReport failureReport(String message, String hint) {
+    private static RecoveryReport failureReport(ErrorDetail error) {
         return RecoveryReport.newBuilder()
-                .setError(RegistryException.detail(ErrorCode.PRECONDITION_FAILED, message, hint))
+                .setError(error)
                 .build();
     }
 
@@ -113,7 +110,7 @@ public final class RecoveryTool {
         }
         Path survivor = Path.of(task.getSurvivor());
         if (!task.getDryRun() && DataDirectory.isInUse(survivor)) {
-            throw new StartupException("a node is running on " + survivor, "stop it first");
+            throw ServerErrors.sourceInUse(survivor);
         }
         return OfflineReplica.copyOf(survivor, clusterId, RegistryState.replicated(), RocksDbStore::open, scratch);
     }
@@ -199,12 +196,10 @@ public final class RecoveryTool {
 
     private void requireUsable(StoreView view) throws StartupException {
         if (StateMeta.revision(view) == 0) {
-            throw new StartupException(task.getSurvivor() + " holds no data", "recover from another source");
+            throw ServerErrors.sourceEmpty(task.getSurvivor());
         }
         if (StateMeta.checkNotRestoring(view).isPresent()) {
-            throw new StartupException(
-                    "the quorum was lost during a restore, so the records in " + task.getSurvivor() + " are incomplete",
-                    "recover from a backup");
+            throw ServerErrors.sourceIncomplete(task.getSurvivor());
         }
     }
 
@@ -214,7 +209,7 @@ public final class RecoveryTool {
                 int length = CodedInputStream.readRawVarint32(firstByte, in);
                 byte[] bytes = in.readNBytes(length);
                 if (bytes.length < length) {
-                    throw new EOFException(parts + " ends too early");
+                    throw new EOFException(parts + " is truncated");
                 }
                 // The history may hold records that earlier releases nested beyond protobuf's usual limit.
                 RecoverLoad.Builder part = DeepMessages.merge(ByteString.copyFrom(bytes), RecoverLoad.newBuilder());

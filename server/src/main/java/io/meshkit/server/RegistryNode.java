@@ -135,7 +135,7 @@ final class RegistryNode implements AutoCloseable {
         // The data directory is private to its owner, because it holds the quorum's key and the hashes of all tokens.
         startSequence.run("environment", () -> {
             SecretFiles.createDirectories(config.dataDirectory());
-            LOG.info("runs on {}", RuntimeInfo.describe(config.dataDirectory()));
+            LOG.info("Running on {}", RuntimeInfo.describe(config.dataDirectory()));
         });
         MemberLinks memberLinks = startSequence.runStep("certificates", () -> {
             // Replaces this node's certificates if they are unusable, before they are loaded.
@@ -242,15 +242,15 @@ final class RegistryNode implements AutoCloseable {
         ShutdownStack shutdownStack = node.shutdownStack();
         memberLinks.attach(replica, node.executor());
         MemberWatch memberWatch = shutdownStack.add(
-                "watch over members",
+                "membership monitor",
                 MemberWatch.start(replica, memberLinks.directory(), memberLinks.calls(), fatalHandler));
         shutdownStack.add(
-                "watch over the history", new HistoryWatch(replica, memberLinks.calls(), fatalHandler).start());
+                "history monitor", new HistoryWatch(replica, memberLinks.calls(), fatalHandler).start());
         shutdownStack.add(
-                "way back into the quorum",
+                "rejoin task",
                 MemberRejoin.start(replica, replicaConfig, memberLinks.directory(), memberLinks.calls()));
         shutdownStack.add(
-                "watch over the disk",
+                "disk monitor",
                 new DiskWatch(
                                 disk,
                                 node::freeBytes,
@@ -298,11 +298,11 @@ final class RegistryNode implements AutoCloseable {
                                 node.executor()));
         node.shutdownStack()
                 .add(
-                        "watch over the clock",
+                        "clock monitor",
                         ClockWatch.start(nodeServices.clocks(), nodeServices.replica(), nodeServices.leadership()));
         node.shutdownStack()
                 .add(
-                        "certificate of this member",
+                        "member certificate renewal",
                         MemberRenewal.start(
                                 node.config(),
                                 nodeServices.replica(),

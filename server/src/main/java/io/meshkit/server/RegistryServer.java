@@ -137,16 +137,13 @@ public final class RegistryServer {
         try {
             Logging.start(config);
         } catch (IOException e) {
-            throw new StartupException(
-                    "log.directory: " + config.directory() + " cannot be written: " + e.getMessage(),
-                    "make it writable for this process, or name another one",
-                    e);
+            throw ServerErrors.logDirectoryNotWritable(config.directory(), e);
         }
     }
 
     private static void reportStartFailure(
             String message, @Nullable Throwable cause, StartSequence startSequence, PrintStream err) {
-        String step = startSequence.failure().orElse("after the last step");
+        String step = startSequence.failure().orElse("the failure occurred after the last startup step");
         LoggerFactory.getLogger(RegistryServer.class).error("{}; {}", message, step, cause);
         err.println(message);
         err.println("  " + step);

@@ -103,7 +103,7 @@ class CertificateRotationTest {
             assertThat(refused.statusCode()).isEqualTo(412);
             assertThat(refused.body())
                     .contains("PRECONDITION_FAILED")
-                    .contains("certificates of clients")
+                    .contains("certificates for clients")
                     .contains("does not belong to its private key");
             assertThat(call(quorum, "node-1", READER_TOKEN, "GET", CONTROL).body())
                     .contains("\"failures\":1")

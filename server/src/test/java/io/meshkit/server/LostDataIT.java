@@ -110,7 +110,7 @@ class LostDataIT {
             quorum.startProcess("node-1");
             assertThat(quorum.process("node-1").exitStatus(120)).isEqualTo(FatalHandler.EXIT_STATUS);
             assertThat(quorum.process("node-1").output())
-                    .contains("revisions " + (revision - 1) + " to " + revision + " are different or missing there");
+                    .contains("revisions " + (revision - 1) + " to " + revision + " are different or missing on the leader");
 
             DurableFiles.deleteTree(data(quorum, "node-1"));
             quorum.startInJvm("node-1", "node.initial-state=existing");

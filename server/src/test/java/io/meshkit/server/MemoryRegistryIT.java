@@ -122,7 +122,7 @@ class MemoryRegistryIT extends RegistryContract {
 
     @Test
     void unknownOrder_isAnsweredAndChangesNothing() throws Exception {
-        assertThat(order("dance")).startsWith("error no such order");
+        assertThat(order("dance")).startsWith("error unknown command");
         assertThat(order("advance soon")).startsWith("error");
         assertThat(process.isAlive()).isTrue();
     }

@@ -76,7 +76,7 @@ class PolicyTest {
                         "{\"verbs\":[\"DrainPeeer\"],\"requiredApprovals\":1}",
                         400)
                 .body();
-        assertThat(typo).contains("no mutation is called DrainPeeer").contains("DrainPeer");
+        assertThat(typo).contains("unknown mutation DrainPeeer").contains("DrainPeer");
         assertThat(call(
                                 first,
                                 ADMIN_TOKEN,

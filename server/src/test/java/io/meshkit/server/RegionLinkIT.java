@@ -225,7 +225,7 @@ class RegionLinkIT {
         Await.every(20)
                 .until(() -> eu.sees(us)
                         .getProblem()
-                        .startsWith("quorum " + eu.files.clusterId() + " answers at its address"));
+                        .contains("but found quorum " + eu.files.clusterId()));
     }
 
     private void join(String... settingsOfPrimary) throws Exception {

@@ -318,7 +318,7 @@ class WatchIT {
                     .isEqualTo(304);
             HttpResponse<String> bad = rest.call(QuorumFiles.ADMIN_TOKEN, "GET", "/meshkit/peers?cursor=AAAA", "");
             assertThat(bad.statusCode()).isEqualTo(ErrorCode.INVALID_REQUEST.httpStatus());
-            assertThat(bad.body()).contains("not made by this registry");
+            assertThat(bad.body()).contains("not issued by this registry");
         }
     }
 }

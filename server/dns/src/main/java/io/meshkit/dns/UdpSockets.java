@@ -81,7 +81,7 @@ final class UdpSockets {
                         .forEach(ChannelFuture::awaitUninterruptibly);
             } catch (SocketException e) {
                 LOG.warn(
-                        "failed to list the addresses of this machine; DNS responses may come from another address", e);
+                        "Failed to list the addresses of this machine; DNS responses may come from another address", e);
             }
         }
         return bindResult;

@@ -34,7 +34,8 @@ final class NetworkProbes {
             try {
                 int status = client.send(request, HttpResponse.BodyHandlers.discarding())
                         .statusCode();
-                return Probe.Outcome.of(status == expected, "status " + status);
+                // Released agents recognize a busy service by this text, so it must not change.
+return Probe.Outcome.of(status == expected, "status " + status);
             } finally {
                 client.shutdownNow();
             }

@@ -54,10 +54,7 @@ public final class ProbeKinds {
                 require(probesByName.size() < PROBES_MAX, "at most " + PROBES_MAX + " probes are allowed");
                 require(probesByName.put(nameOf(spec), create(spec)) == null, "two probes have this name");
             } catch (IllegalArgumentException e) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "probe '" + nameOf(spec) + "': " + e.getMessage(),
-                        "docs/operations/probes.md has the kinds and their fields.");
+                throw ProbeErrors.invalidSpec(nameOf(spec), e);
             }
         }
         return List.copyOf(probesByName.values());
@@ -77,7 +74,7 @@ public final class ProbeKinds {
                 .setInterval(userSpec.hasInterval() ? userSpec.getInterval() : Durations.fromSeconds(30))
                 .setTimeout(userSpec.hasTimeout() ? userSpec.getTimeout() : Durations.fromSeconds(10))
                 .build();
-        require(NAME_PATTERN.matcher(spec.getName()).matches(), "its name must be 1 to 128 of A-Z a-z 0-9 . _ -");
+        require(NAME_PATTERN.matcher(spec.getName()).matches(), "its name must be 1 to 128 letters, digits, dots, underscores or hyphens");
         require(isBetweenMinAndOneDay(spec.getInterval(), 100), "interval must be 100ms to 1d");
         require(isBetweenMinAndOneDay(spec.getTimeout(), 1), "timeout must be 1ms to 1d");
         require(

@@ -20,9 +20,9 @@ public record ProbeMetric(String name, String help, Function<ProbeResult, Number
                     "meshkit_probe_latency_seconds",
                     "Latency of the probe's last run.",
                     result -> Durations.toNanos(result.getLatency()) / 1e9),
-            new ProbeMetric("meshkit_probe_runs_total", "Runs of the probe.", ProbeResult::getRuns),
+            new ProbeMetric("meshkit_probe_runs_total", "Total number of runs of the probe.", ProbeResult::getRuns),
             new ProbeMetric(
-                    "meshkit_probe_failures_total", "Runs of the probe that have failed.", ProbeResult::getFailedRuns));
+                    "meshkit_probe_failures_total", "Total number of failed runs of the probe.", ProbeResult::getFailedRuns));
 
     public boolean isCounter() {
         return name.endsWith("_total");

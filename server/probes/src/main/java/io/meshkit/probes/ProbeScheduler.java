@@ -148,12 +148,7 @@ public final class ProbeScheduler implements AutoCloseable {
     }
 
     private ScheduledProbe requireProbe(String name) {
-        return Optional.ofNullable(scheduledProbes.get(name)).orElseThrow(() -> notFound(name));
-    }
-
-    private RegistryException notFound(String name) {
-        return RegistryException.of(
-                ErrorCode.NOT_FOUND, source + " has no probe " + name, "omnirelay mesh probes list shows the names");
+        return Optional.ofNullable(scheduledProbes.get(name)).orElseThrow(() -> ProbeErrors.notFound(source, name));
     }
 
     @Override
@@ -229,7 +224,7 @@ public final class ProbeScheduler implements AutoCloseable {
         void cancelRun() {
             if (currentRun != null) {
                 currentRun.result.completeExceptionally(
-                        notFound(definition.spec().getName()));
+                        ProbeErrors.notFound(source, definition.spec().getName()));
                 currentRun.task.cancel(true);
             }
         }
@@ -251,7 +246,7 @@ public final class ProbeScheduler implements AutoCloseable {
 
         private Probe.Outcome runProbe(Probe probe) {
             if (scheduledProbe.busy.getAndSet(true)) {
-                return Probe.Outcome.of(false, "an earlier run still hangs");
+                return Probe.Outcome.of(false, "the previous run timed out and has not finished yet");
             }
             try {
                 return probe.run();

@@ -65,7 +65,7 @@ public final class AccessFile {
         try {
             return parse(String.valueOf(file.getFileName()), TextFiles.read(file));
         } catch (IOException e) {
-            throw new ConfigException(List.of("access.file: " + file + " cannot be read: " + e.getMessage()));
+            throw AccessErrors.accessFileUnreadable(file, e);
         }
     }
 
@@ -97,7 +97,7 @@ public final class AccessFile {
         RawSetting spiffe = fields.get("spiffe");
         RawSetting hash = fields.get("token-sha256");
         if (name == null || !NAME.matcher(name.text()).matches() || Caller.isReserved(name.text())) {
-            problems.add(location + ": name must be 1–128 of A–Z a–z 0–9 . _ @ : / -, and begin with none of "
+            problems.add(location + ": name must be 1 to 128 characters (letters, digits and . _ @ : / -), and must not start with any of "
                     + Caller.RESERVED);
         }
         if (spiffe == null && hash == null) {
@@ -126,13 +126,13 @@ public final class AccessFile {
                 String name = field.getValue().text();
                 Optional<Scope> scope = Scopes.ofName(name);
                 if (scope.isEmpty()) {
-                    problems.add(location + ": '" + name + "' is none of " + Scopes.names());
+                    problems.add(location + ": '" + name + "' is not one of " + Scopes.names());
                 }
                 widestScope = Scopes.wider(widestScope, scope.orElse(Scope.SCOPE_UNSPECIFIED));
             }
         }
         if (widestScope == Scope.SCOPE_UNSPECIFIED && problems.isEmpty()) {
-            problems.add(location + ": scopes must name at least one of " + Scopes.names());
+            problems.add(location + ": scopes must include at least one of " + Scopes.names());
         }
         return widestScope;
     }

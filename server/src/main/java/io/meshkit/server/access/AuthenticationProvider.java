@@ -16,10 +16,7 @@ public interface AuthenticationProvider {
         private static final long serialVersionUID = 1L;
         private final String hint;
 
-        /** @param message the text shown to the caller, which must not contain the credential */
-        public RefusedException(String message) {
-            this(message, "check the credential; credentials of another quorum are not valid here");
-        }
+        
 
         /**
          * @param message the text shown to the caller, which must not contain the credential

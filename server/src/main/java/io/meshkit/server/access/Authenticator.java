@@ -86,8 +86,7 @@ public final class Authenticator {
                 throw forbidden(
                         principal,
                         rule,
-                        "x-mesh-scope names a scope that " + principal.name() + " does not hold",
-                        "name scopes of " + principal.scopeNames(nowMs) + ", or leave the header out");
+                        AccessErrors.scopeNotHeld(principal, nowMs));
             }
             widestScope = Scopes.wider(widestScope, scope);
         }
@@ -95,14 +94,13 @@ public final class Authenticator {
             throw forbidden(
                     principal,
                     rule,
-                    "x-mesh-scope narrows the call to " + Scopes.name(widestScope),
-                    "it needs " + Scopes.name(rule.scope()) + "; name that scope, or leave the header out");
+                    AccessErrors.scopeTooNarrow(widestScope, rule.scope()));
         }
     }
 
-    private RegistryException forbidden(Principal principal, RpcRule rule, String message, String hint) {
+    private RegistryException forbidden(Principal principal, RpcRule rule, ErrorDetail error) {
         return denials.deny(
-                RegistryException.detail(ErrorCode.FORBIDDEN, message, hint).build(),
+                error,
                 principal.name(),
                 principal.caller().credentialLabel(),
                 rule.rpcName());
@@ -121,12 +119,7 @@ public final class Authenticator {
     public Grants recheck(PresentedCredentials credentials, RpcRule rule) {
         Verdict verdict = evaluate(credentials, rule);
         if (verdict.refusal() != null) {
-            ErrorDetail revoked = RegistryException.detail(
-                            ErrorCode.FORBIDDEN,
-                            "the right to go on was taken back: "
-                                    + verdict.refusal().getMessage(),
-                            verdict.refusal().getHint())
-                    .build();
+            ErrorDetail revoked = AccessErrors.accessLost(verdict.refusal());
             throw denials.deny(revoked, verdict.principalName(), verdict.credentialLabel(), rule.rpcName());
         }
         return Objects.requireNonNull(verdict.grants());
@@ -145,28 +138,25 @@ public final class Authenticator {
     private Verdict evaluate(PresentedCredentials credentials, RpcRule rule) {
         if (credentials.isAmbiguous()) {
             return unauthenticated(
-                    "the call has several authorization headers",
-                    "send one; a proxy in between may have added another",
-                    "somebody unknown");
+                    AccessErrors.severalCredentials(),
+                    "unknown caller");
         }
         Caller caller;
         try {
             Optional<Caller> authenticatedCaller = authenticate(credentials);
             if (authenticatedCaller.isEmpty()) {
                 return unauthenticated(
-                        "no credential was given",
-                        "send 'authorization: Bearer <token>' or a client certificate",
+                        AccessErrors.noCredential(),
                         "nobody");
             }
             caller = authenticatedCaller.get();
         } catch (AuthenticationProvider.RefusedException e) {
-            return unauthenticated(String.valueOf(e.getMessage()), e.hint(), "somebody unknown");
+            return unauthenticated(AccessErrors.credentialRefused(e), "unknown caller");
         }
         // A client may not authenticate as the registry's internal identity or under a reserved name.
         if (caller.isSystem() || Caller.isReserved(caller.principal())) {
             return unauthenticated(
-                    caller.principal() + " is nobody's name",
-                    "authenticate as a principal whose name is not" + " reserved",
+                    AccessErrors.reservedPrincipal(caller.principal()),
                     caller.principal());
         }
         Grants grants = accessState.grants(caller);
@@ -190,11 +180,10 @@ public final class Authenticator {
         return Optional.empty();
     }
 
-    private static Verdict unauthenticated(String message, String hint, String principalName) {
+    private static Verdict unauthenticated(ErrorDetail error, String principalName) {
         return new Verdict(
                 null,
-                RegistryException.detail(ErrorCode.UNAUTHENTICATED, message, hint)
-                        .build(),
+                error,
                 principalName,
                 "");
     }

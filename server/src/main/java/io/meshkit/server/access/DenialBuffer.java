@@ -84,7 +84,7 @@ public final class DenialBuffer {
         if (overflow == null) {
             overflow = new Row(nowMs);
         }
-        overflow.add(nowMs, "", "attempts by more callers and verbs than are told apart");
+        overflow.add(nowMs, "", "further denied attempts, not listed individually because denials.rows-held-max was reached");
         return false;
     }
 

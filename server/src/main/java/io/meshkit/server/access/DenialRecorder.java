@@ -77,7 +77,7 @@ public final class DenialRecorder implements AutoCloseable {
 
     private void dropPending() {
         if (pendingCommand != null) {
-            countUnrecorded(pendingCommand.getRecordDenials(), "the node stops");
+            countUnrecorded(pendingCommand.getRecordDenials(), "the node is shutting down");
         }
     }
 
@@ -109,9 +109,9 @@ public final class DenialRecorder implements AutoCloseable {
             }
             pendingCommand = null;
         } catch (RegistryException e) {
-            LOG.debug("failed to record denied attempts; will retry: {}", e.getMessage());
+            LOG.debug("Failed to record denied attempts; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("failed to record denied attempts; will retry", e);
+            LOG.error("Failed to record denied attempts; will retry", e);
         }
     }
 
@@ -120,7 +120,7 @@ public final class DenialRecorder implements AutoCloseable {
                 .mapToLong(DeniedAttempt::getCount)
                 .sum();
         unrecordedCounter.inc(attemptCount);
-        LOG.warn("failed to record {} denied attempts in the audit history: {}", attemptCount, reason);
+        LOG.warn("Failed to record {} denied attempts in the audit history: {}", attemptCount, reason);
     }
 
     @Override

@@ -65,11 +65,11 @@ public final class Denials {
         if (now - start > WINDOW_NANOS && windowStart.compareAndSet(start, now)) {
             long unloggedCount = denialsInWindow.getAndSet(0) - LOGGED_PER_WINDOW;
             if (unloggedCount > 0) {
-                LOG.warn("{} more denied attempts were not logged", unloggedCount);
+                LOG.warn("Suppressed the log lines of {} more denied attempts", unloggedCount);
             }
         }
         if (denialsInWindow.incrementAndGet() <= LOGGED_PER_WINDOW) {
-            LOG.warn("denied {}: {} to {}: {}", code, principal, operation, message);
+            LOG.warn("Access denied ({}) for {} calling {}: {}", code, principal, operation, message);
         }
     }
 }

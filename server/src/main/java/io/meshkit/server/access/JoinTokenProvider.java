@@ -27,7 +27,7 @@ public final class JoinTokenProvider implements AuthenticationProvider {
                 .filter(tokenId -> access.joinSecret(tokenId)
                         .filter(sha256 -> TokenText.matches(text, sha256))
                         .isPresent())
-                .orElseThrow(() -> new RefusedException("the join token is not valid"));
+                .orElseThrow(AccessErrors::invalidJoinToken);
         return Optional.of(new Caller(
                 AccessResolver.JOIN_METHOD + "/" + id,
                 Credential.newBuilder()

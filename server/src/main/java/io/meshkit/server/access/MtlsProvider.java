@@ -43,11 +43,11 @@ public final class MtlsProvider implements AuthenticationProvider {
         }
         Optional<String> validityError = credentials.validityError(clock.instant());
         if (validityError.isPresent()) {
-            throw new RefusedException(validityError.get(), "renew the certificate, unless a clock is wrong");
+            throw AccessErrors.certificateNotCurrent(validityError.get());
         }
         String id = certificate
                 .spiffeId()
-                .orElseThrow(() -> new RefusedException("the certificate names no SPIFFE id, or more than one"));
+                .orElseThrow(AccessErrors::noSingleSpiffeId);
         Caller caller =
                 callers.computeIfAbsent(certificate.certificate(), clientCertificate -> caller(id, clientCertificate));
         if (issuedCertificates == null) {
@@ -55,10 +55,7 @@ public final class MtlsProvider implements AuthenticationProvider {
         }
         String serial = issuedCertificates
                 .acceptedSerial(certificate.certificate(), id)
-                .orElseThrow(() -> new RefusedException(
-                        "the registry has not issued this certificate to " + id,
-                        "join with a token; either a recovery has lost its record, or somebody else has signed it"
-                                + " with the workload CA's key"));
+                .orElseThrow(() -> AccessErrors.certificateNotIssued(id));
         // The serial numbers differ if a disaster recovery lost this certificate's record. The caller is then
         // identified by the certificate that this one renewed.
         Credential credential = caller.credential();

@@ -67,11 +67,11 @@ public record PresentedCredentials(
             }
             return Optional.empty();
         } catch (CertificateNotYetValidException e) {
-            return Optional.of("the client certificate is not valid yet, and here it is "
-                    + now.truncatedTo(ChronoUnit.SECONDS) + ": is this node's clock right?");
+            return Optional.of("the client certificate is not valid yet; the node's time is "
+                    + now.truncatedTo(ChronoUnit.SECONDS));
         } catch (CertificateExpiredException e) {
             return Optional.of(
-                    "the client certificate has expired, and here it is " + now.truncatedTo(ChronoUnit.SECONDS));
+                    "the client certificate has expired; the node's time is " + now.truncatedTo(ChronoUnit.SECONDS));
         }
     }
 

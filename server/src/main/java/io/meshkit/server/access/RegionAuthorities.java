@@ -79,7 +79,7 @@ public final class RegionAuthorities implements AuthenticationProvider {
                 certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
                         .generateCertificate(storedCa.getCertificate().newInput()));
             } catch (CertificateException e) {
-                LOG.warn("ignoring a workload CA of quorum {}: {}", storedCa.getQuorumId(), e.getMessage());
+                LOG.warn("Ignoring a workload CA of quorum {}, because its certificate cannot be parsed: {}", storedCa.getQuorumId(), e.getMessage());
             }
         }
         return certificates;
@@ -105,10 +105,7 @@ public final class RegionAuthorities implements AuthenticationProvider {
                         identity.certificate(),
                         unused -> credentials.chain().stream().anyMatch(this::isForeign))
                 && !isRecorded(identity)) {
-            throw new RefusedException(
-                    "the certificate is from the workload CA of another region, and this region has no record of it",
-                    "if it was issued just now, try again; omnirelay mesh replication status shows whether"
-                            + " credentials are shared");
+            throw AccessErrors.certificateOfOtherRegion();
         }
         return Optional.empty();
     }

@@ -67,13 +67,13 @@ public final class RestoreFile {
                     return Optional.of(
                             principals.seed().toBuilder().setRestore(true).build());
                 }
-                problem = "it names no administrator";
+                problem = "it lists no principal with the scope mesh.admin";
             }
-            LOG.error("ignoring the access restore file {} and renaming it: {}", file, problem);
+            LOG.error("Ignoring the access restore file {} and renaming it: {}", file, problem);
         } catch (ConfigException e) {
-            LOG.error("ignoring the access restore file {} and renaming it: {}", file, e.problems());
+            LOG.error("Ignoring the access restore file {} and renaming it: {}", file, e.problems());
         } catch (IOException e) {
-            LOG.error("ignoring the access restore file {} and renaming it: {}", file, e.toString());
+            LOG.error("Ignoring the access restore file {} and renaming it: {}", file, e.toString());
         }
         markRefused();
         return Optional.empty();
@@ -88,7 +88,7 @@ public final class RestoreFile {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.error("failed to rename the access restore file {}: {}", file, e.toString());
+            LOG.error("Failed to rename the access restore file {}: {}", file, e.toString());
         }
     }
 
@@ -98,7 +98,7 @@ public final class RestoreFile {
             return "it is not a regular file";
         }
         if (!owner.getName().equals("root") && !owner.equals(Files.getOwner(dataDirectory))) {
-            return "it belongs to " + owner;
+            return "it belongs to " + owner + ", not to root or the owner of the data directory";
         }
         if (!OWNER_ONLY.containsAll(attributes.permissions())) {
             return "its mode is " + PosixFilePermissions.toString(attributes.permissions()) + ", not 0600";
@@ -112,7 +112,7 @@ public final class RestoreFile {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.error("failed to remove {}, which would restore access again: {}", file, e.toString());
+            LOG.error("Failed to delete the access restore file {}: {}. Delete it, or it will be applied again", file, e.toString());
         }
     }
 }

@@ -29,7 +29,7 @@ public final class TokenProvider implements AuthenticationProvider {
         String id = TokenText.idOf(text);
         AccessState.Token token = access.token(id)
                 .filter(storedToken -> TokenText.matches(text, storedToken.sha256()))
-                .orElseThrow(() -> new RefusedException("the bearer token is not valid"));
+                .orElseThrow(AccessErrors::invalidBearerToken);
         uses.recordUse(id);
         return Optional.of(new Caller(
                 token.principal(),

@@ -49,16 +49,16 @@ public final class TokenUseRecorder implements AutoCloseable {
                         deadlineMs);
                 if (outcome.hasRejection()) {
                     LOG.warn(
-                            "failed to record the usage of {} tokens: {}",
+                            "Failed to record the usage of {} tokens: {}",
                             batch.uses().size(),
                             outcome.getRejection().getMessage());
                 }
                 uses.markRecorded(batch);
             }
         } catch (RegistryException e) {
-            LOG.debug("failed to record token usage; will retry: {}", e.getMessage());
+            LOG.debug("Failed to record token usage; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("failed to record token usage; will retry", e);
+            LOG.error("Failed to record token usage; will retry", e);
         }
     }
 

@@ -129,8 +129,7 @@ public final class Admission {
             int callsMax =
                     kind.hasPriority() ? currentLimits.identityCallsWithReserveMax() : currentLimits.identityCallsMax();
             if (!kind.isStream() && account.held(Resource.CALLS) > callsMax) {
-                throw refusals.createWithJitter(
-                        "identity", account.identity + " has " + callsMax + " calls in flight", Resource.CALLS.retryMs);
+                throw refusals.counted("identity", AdmissionErrors.tooManyCalls(account.identity, callsMax));
             }
             permit.charge(Resource.MEMORY, CALL_BYTES);
         } catch (RegistryException e) {
@@ -167,15 +166,12 @@ public final class Admission {
         // The node is short of CPU if this call waited too long to start. Each identity may have a few such calls;
         // take() returns a positive wait once that allowance is used up.
         if (Overdue.isCurrentTask() && account.overdueAllowance.take(nanos) > 0) {
-            throw refusals.createWithJitter(
-                    "cpu", "too many calls are waiting for the CPU of this node", OVERDUE_RETRY_MS);
+            throw refusals.counted("cpu", AdmissionErrors.cpuSaturated(OVERDUE_RETRY_MS));
         }
         long waitNanos = account.takeFromRate(currentLimits, nanos);
         if (waitNanos > 0) {
-            throw refusals.create(
-                    "rate",
-                    account.identity + " makes more than " + currentLimits.identityOpsPerSecond() + " calls per second",
-                    1 + TimeUnit.NANOSECONDS.toMillis(waitNanos));
+            long retryMs = 1 + TimeUnit.NANOSECONDS.toMillis(waitNanos);
+throw refusals.counted("rate", AdmissionErrors.rateExceeded(account.identity, currentLimits.identityOpsPerSecond(), retryMs));
         }
     }
 
@@ -185,12 +181,7 @@ public final class Admission {
             refusedWatches.inc();
         }
         long percent = 100 * account.held(resource) / Math.max(1, total(resource));
-        return refusals.createWithJitter(
-                resource.label,
-                "this node has reached its limit of " + resource.description + ", and " + account.identity + " holds "
-                        + Math.min(100, percent) + "% of that",
-                "try again after the delay; " + resource.hint,
-                resource.retryMs);
+        return refusals.counted(resource.label, AdmissionErrors.exhausted(resource, account.identity, Math.min(100, percent)));
     }
 
     /** Returns the amount that all identities together hold. */

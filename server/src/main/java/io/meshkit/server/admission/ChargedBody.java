@@ -33,10 +33,7 @@ public final class ChargedBody {
         bytes += part.length;
         long bytesMax = Math.min(BYTES_MAX, permit.unsentBytesMax() / COPIES);
         if (bytes > bytesMax) {
-            throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "the response would exceed " + bytesMax + " bytes",
-                    hint + ", or raise admission.unsent-bytes-max");
+            throw AdmissionErrors.responseTooLarge(bytesMax, hint);
         }
         permit.chargeResponse((long) COPIES * part.length);
         parts.add(part);

@@ -42,7 +42,7 @@ final class ChargedUnaryCall<Q, R> extends ChargedCall<Q, R> {
             super.sendMessage(response);
         } else {
             refusal = isMutation()
-                    ? responseDroppedError(permit.refusal(exhaustedResource))
+                    ? AdmissionErrors.responseDropped(permit.refusal(exhaustedResource))
                     : permit.refusal(exhaustedResource);
         }
     }
@@ -71,20 +71,6 @@ final class ChargedUnaryCall<Q, R> extends ChargedCall<Q, R> {
         return getMethodDescriptor().getRequestMarshaller() instanceof PrototypeMarshaller<Q> marshaller
                 && marshaller.getMessagePrototype() instanceof Message request
                 && Commands.isMutation(request.getDescriptorForType());
-    }
-
-    /**
-     * Converts the error for a mutation that has been applied, because OVERLOADED would tell the client that it was
-     * not.
-     */
-    private static RegistryException responseDroppedError(RegistryException overloaded) {
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "the response was dropped, because "
-                                + overloaded.detail().getMessage(),
-                        "retry with the same request id to get the outcome")
-                .setRetryDelay(overloaded.detail().getRetryDelay())
-                .build());
     }
 
     @Override

@@ -56,10 +56,7 @@ public final class MeteredRead implements MeteredView.Meter {
         }
         nextCheckBytes = bytes + CHECK_INTERVAL_BYTES;
         if (permit.isClosed() || (isPastDeadline.getAsBoolean() && permit.delaysOthers())) {
-            throw RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    "the read ran out of time after " + (bytes >> 20) + " MiB of records",
-                    "use a narrower filter, such as a namespace or a role");
+            throw AdmissionErrors.readTimedOut(bytes);
         }
         if ((bytes > SMALL_BYTES_MAX && permit.requeue(CallKind.SMALL, CallKind.LIST))
                 || (bytes > LIST_BYTES_MAX && permit.requeue(CallKind.LIST, CallKind.SCAN))) {

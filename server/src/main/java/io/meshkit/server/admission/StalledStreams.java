@@ -44,10 +44,7 @@ final class StalledStreams {
         }
         stalledSinceNanos.forEach((stream, stalledSince) -> {
             if (now - stalledSince >= STALLED_NANOS) {
-                stream.fail(RegistryException.of(
-                        ErrorCode.OVERLOADED,
-                        "the client has stopped reading this stream, and the node needs its memory",
-                        "resume the stream, and read its messages as they arrive"));
+                stream.fail(AdmissionErrors.streamStalled());
             }
         });
     }

@@ -31,7 +31,7 @@ public final class TurnQueue {
     /**
      * When and how a queue rejects calls.
      *
-     * @param refusals creates and counts the OVERLOADED errors
+     * @param refusals counts the OVERLOADED errors
      * @param name the metric label of its rejections
      * @param waitMaxMs the longest wait; half of the call's remaining time is a further limit
      * @param retryMinMs the shortest retry delay that is suggested to a rejected caller
@@ -39,10 +39,7 @@ public final class TurnQueue {
      */
     private record RejectionPolicy(Refusals refusals, String name, long waitMaxMs, long retryMinMs, long retryMaxMs) {
         RegistryException refusal(long retryMs) {
-            return refusals.createWithJitter(
-                    name,
-                    "too many " + name + " are waiting on this node",
-                    Math.clamp(retryMs, retryMinMs, retryMaxMs));
+            return refusals.counted(name, AdmissionErrors.queueTooLong(name, Math.clamp(retryMs, retryMinMs, retryMaxMs)));
         }
     }
 

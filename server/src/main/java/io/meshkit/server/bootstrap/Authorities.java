@@ -198,7 +198,7 @@ public final class Authorities {
         } catch (RegistryException e) {
             failures.add("the CAs cannot be recorded in the replicated state: " + e.getMessage());
         }
-        failures.stream().filter(failure -> !problems.contains(failure)).forEach(LOG::warn);
+        failures.stream().filter(failure -> !problems.contains(failure)).forEach(failure -> LOG.warn("Failed to synchronize the CAs; will retry: {}", failure));
         problems = List.copyOf(failures);
     }
 

@@ -61,7 +61,7 @@ public record AuthorityRpcHandlers(
         CaKind kind = CaKind.of(request.getKind());
         X509Certificate newCa = LocalAuthorities.parse(request.getCertificate());
         if (request.getReasonBytes().size() > REASON_BYTES_MAX) {
-            throw invalid("reason", "the reason is too long", "at most " + REASON_BYTES_MAX + " bytes");
+            throw BootstrapErrors.reasonTooLong(request.getReasonBytes().size(), REASON_BYTES_MAX);
         }
         String reason = request.getReason().isEmpty() ? "" : ": " + request.getReason();
         CaRotation rotation = new CaRotation(
@@ -73,10 +73,7 @@ public record AuthorityRpcHandlers(
                 deadline);
         requireValid(newCa);
         if (!authorities.isEnabled()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "rotating a CA needs feature level " + FeatureLevel.AUTHORITIES,
-                    "upgrade all members, then: omnirelay quorum upgrade finalize --yes");
+            throw BootstrapErrors.rotationNeedsUpgrade();
         }
         RotateAuthorityResponse.Builder response = RotateAuthorityResponse.newBuilder();
         try {
@@ -85,14 +82,10 @@ public record AuthorityRpcHandlers(
                 case STEP_ISSUE -> rotation.issue(request.getPrivateKey());
                 case STEP_RETIRE -> response.addAllWaitingFor(rotation.retire());
                 case STEP_UNSPECIFIED, UNRECOGNIZED ->
-                    throw invalid("step", "the request names no step", "begin with STEP_TRUST");
+                    throw BootstrapErrors.missingStep();
             }
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    config.node() + " cannot update its CA files: " + e.getMessage(),
-                    "make sure that the node can replace them, then repeat the command",
-                    e);
+            throw BootstrapErrors.caFilesNotUpdated(config.node(), e);
         }
         return response.build();
     }
@@ -101,10 +94,7 @@ public record AuthorityRpcHandlers(
         Instant now = clock.instant();
         if (newCa.getNotBefore().toInstant().isAfter(now)
                 || newCa.getNotAfter().toInstant().isBefore(now.plus(VALIDITY_MIN))) {
-            throw invalid(
-                    "certificate",
-                    "the new CA is not valid from now, " + now + ", for at least " + VALIDITY_MIN.toDays() + " days",
-                    "check the clock of the machine that created it");
+            throw BootstrapErrors.caValidityTooShort(now, VALIDITY_MIN.toDays());
         }
     }
 

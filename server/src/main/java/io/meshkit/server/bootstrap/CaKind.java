@@ -49,8 +49,7 @@ enum CaKind {
         return Stream.of(values())
                 .filter(kind -> kind.proto == proto)
                 .findFirst()
-                .orElseThrow(() -> invalid(
-                        "kind", "the request names no kind of CA", "name the client, workload, member or Raft CA"));
+                .orElseThrow(BootstrapErrors::missingCaKind);
     }
 
     /** Returns the name used by the command line and in metrics. */

@@ -31,7 +31,6 @@ import java.util.stream.Stream;
  * the members' files, so any node can run any step, and a step can be repeated.
  */
 final class CaRotation {
-    private static final String RETRY = "then repeat the command; see also: omnirelay quorum ca status";
 
     private final Authorities authorities;
     private final CaKind kind;
@@ -61,10 +60,7 @@ final class CaRotation {
         this.audit = audit;
         this.deadline = deadline;
         if (generation < 2 || newCa.getBasicConstraints() < 0 || !TrustFile.hasSigned(newCa, newCa)) {
-            throw invalid(
-                    "certificate",
-                    "it is not a self-signed successor of this quorum's " + kind.displayName,
-                    "use: omnirelay quorum ca rotate " + kind.label());
+            throw BootstrapErrors.notSuccessor(kind);
         }
     }
 
@@ -84,12 +80,12 @@ final class CaRotation {
         try {
             // The keys of the client CA and the Raft CA stay with the operator.
             if (!kind.authority.isOnNodes()) {
-                throw invalid("step", "no node may have the key of the " + kind.displayName, "skip this step");
+                throw BootstrapErrors.keyStaysWithOperator(kind);
             }
             // Loading verifies that the key matches the certificate.
             var unused = CertificateAuthority.load(pem, keyPem);
         } catch (GeneralSecurityException e) {
-            throw invalid("privateKey", "it is not the key of the certificate", "send it as PKCS #8 PEM");
+            throw BootstrapErrors.keyMismatch();
         }
         List<MemberAuthorities> reports = synchronizeAllMembers();
         require(reports, this::trusts, "do not trust");
@@ -103,7 +99,7 @@ final class CaRotation {
                     .setPrivateKey(keyPem)
                     .build();
             membersWithoutKey.forEach(member -> authorities.sendKey(new NodeId(member), key, deadline));
-            require(synchronizeAllMembers(), this::hasKeyOrOptedOut, "do not issue with");
+            require(synchronizeAllMembers(), this::hasKeyOrOptedOut, "do not have the key of");
         }
     }
 
@@ -116,7 +112,7 @@ final class CaRotation {
         require(reports, this::trusts, "do not trust");
         if (kind.authority.isOnNodes()) {
             requireKeyHolder(reports);
-            require(reports, this::hasKeyOrOptedOut, "do not issue with");
+            require(reports, this::hasKeyOrOptedOut, "do not have the key of");
         }
         List<String> membersToRenew =
                 membersFailing(reports, report -> olderCas(report).noneMatch(Authority::getInUse));
@@ -138,10 +134,7 @@ final class CaRotation {
     private void requireNoApprovals() {
         List<String> policies = authorities.policiesThatGuardCredentials();
         if (!policies.isEmpty()) {
-            throw refusal(
-                    "the policies " + policies
-                            + " require approvals for new credentials, which a new CA could issue without any",
-                    "have a change approved that lifts them, start the rotation, and put them back");
+            throw BootstrapErrors.approvalsRequired(policies);
         }
     }
 
@@ -173,10 +166,7 @@ final class CaRotation {
         List<MemberAuthorities> reports = authorities.reports(true, deadline.remainingMs() * 3 / 4);
         requireHealthy(reports);
         if (reports.stream().flatMap(kind::casIn).anyMatch(ca -> ca.getGeneration() >= generation && !isNewCa(ca))) {
-            throw RegistryException.of(
-                    ErrorCode.ALREADY_EXISTS,
-                    "another rotation of the " + kind.displayName + " has overtaken this one",
-                    "let that rotation finish, or start a new one");
+            throw BootstrapErrors.rotationSuperseded(kind);
         }
         return reports;
     }
@@ -184,33 +174,24 @@ final class CaRotation {
     private static void requireHealthy(List<MemberAuthorities> reports) {
         for (MemberAuthorities report : reports) {
             if (!report.getError().isEmpty()) {
-                throw refusal(
-                        "a rotation needs every member, and " + report.getNode() + " does not answer: "
-                                + report.getError(),
-                        "start or remove that member, " + RETRY);
+                throw BootstrapErrors.memberUnreachable(report);
             }
             if (report.getProblemsCount() > 0) {
-                throw refusal(
-                        "on " + report.getNode() + ", " + String.join("; ", report.getProblemsList()),
-                        "correct that member's files, " + RETRY);
+                throw BootstrapErrors.memberHasProblems(report);
             }
         }
     }
 
     private void requireKeyHolder(List<MemberAuthorities> reports) {
         if (reports.stream().noneMatch(report -> report.getAcceptsKeysList().contains(kind.proto))) {
-            throw refusal(
-                    "no member accepts the key of the " + kind.displayName,
-                    "set bootstrap.share-issuing-keys to true on a member, " + RETRY);
+            throw BootstrapErrors.noKeyHolder(kind);
         }
     }
 
     private void require(List<MemberAuthorities> reports, Predicate<MemberAuthorities> condition, String failureText) {
         List<String> laggingMembers = membersFailing(reports, condition);
         if (!laggingMembers.isEmpty()) {
-            throw refusal(
-                    "the members " + laggingMembers + " " + failureText + " the new " + kind.displayName,
-                    "complete the previous step and read those members' logs, " + RETRY);
+            throw BootstrapErrors.membersLagging(laggingMembers, failureText, kind);
         }
     }
 
@@ -222,12 +203,9 @@ final class CaRotation {
                 .toList();
     }
 
+    /** The text is stored in the audit history and parsed by a disaster recovery, so it must not change. */
     private void auditStep(String step) {
         audit.accept(step + " " + newCa.getSubjectX500Principal().getName() + ", SHA-256 "
                 + Fingerprints.sha256(List.of(newCa)));
-    }
-
-    private static RegistryException refusal(String message, String hint) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, message, hint);
     }
 }

@@ -52,7 +52,7 @@ final class ClientPortCertificate {
                         TextFiles.read(config.raftTls().key()),
                         TextFiles.read(config.raftTls().certificate()));
         Instant expiry = memberCertificate.getNotAfter().toInstant();
-        LOG.info("serving this member's certificate {} to clients, valid until {}", serial, expiry);
+        LOG.info("Serving this member's certificate {} to clients, valid until {}", serial, expiry);
     }
 
     /** Returns the client port's separate certificate, if it has one that this class may replace. */

@@ -50,7 +50,7 @@ record EarlyRenewal(ServerConfig config) {
         }
         return clientPortCertificate
                 .filter(certificate -> !isFoundingCertificate && hasExtraHostNames(certificate, memberCertificate))
-                .map(certificate -> "it lacks names of the client port's certificate, which it must replace");
+                .map(certificate -> "it lacks host names of the client port's certificate, which it must replace");
     }
 
     static boolean hasExtraHostNames(X509Certificate clientPortCertificate, X509Certificate memberCertificate) {

@@ -172,8 +172,7 @@ public final class Issuer {
         }
         SigningKey signingKey = load(certificate, key);
         if (receivedKeys.isRetired(signingKey.authority().root().certificate())) {
-            throw cannotIssueError(
-                    "has only the " + keyName + " of a retired CA", "see: omnirelay quorum ca status", null);
+            throw BootstrapErrors.issuingKeyRetired(this);
         }
         return signingKey;
     }
@@ -194,8 +193,7 @@ public final class Issuer {
 
     private SigningKey load(@Nullable Path certificateFile, @Nullable Path keyFile) {
         if (certificateFile == null || keyFile == null) {
-            String hint = "set " + settingPrefix + ".certificate and " + settingPrefix + ".key";
-            throw cannotIssueError("has no " + keyName, hint + ", see omnirelay quorum ca status", null);
+            throw BootstrapErrors.noIssuingKey(this);
         }
         try {
             // Only the testkit's registry runs on Windows, with keys that it has written itself.
@@ -203,11 +201,7 @@ public final class Issuer {
                     PlatformFiles.isPosix(keyFile) ? Files.getPosixFilePermissions(keyFile) : Set.of();
             for (PosixFilePermission permission : mode) {
                 if (NON_OWNER_PERMISSIONS.contains(permission)) {
-                    throw cannotIssueError(
-                            "does not use an " + keyName + " that others can read",
-                            "chmod 600 the file "
-                                    + (keyFile.equals(key) ? "of " + settingPrefix + ".key" : keyFile.getFileName()),
-                            null);
+                    throw BootstrapErrors.issuingKeyExposed(this, keyFile.equals(key) ? "of " + settingPrefix + ".key" : String.valueOf(keyFile.getFileName()));
                 }
             }
             // Re-encode only the certificates, because the file may also contain the key and this text is sent to
@@ -217,19 +211,15 @@ public final class Issuer {
                     .collect(Collectors.joining());
             return new SigningKey(SignatureChecks.loadAuthority(pem, TextFiles.read(keyFile)), pem);
         } catch (IOException | GeneralSecurityException e) {
-            throw cannotIssueError(
-                    "cannot use its " + keyName,
-                    "check the files of " + settingPrefix + ".certificate and " + settingPrefix + ".key on that node",
-                    e);
+            throw BootstrapErrors.issuingKeyUnusable(this, e);
         }
     }
 
-    RegistryException cannotIssueError(String reason, String hint, @Nullable Exception cause) {
-        return new RegistryException(
-                RegistryException.detail(
-                                ErrorCode.PRECONDITION_FAILED, "this node " + reason, hint + ", or ask another node")
-                        .setField(settingPrefix)
-                        .build(),
-                cause);
+    String settingPrefix() {
+        return settingPrefix;
+    }
+
+    String keyName() {
+        return keyName;
     }
 }

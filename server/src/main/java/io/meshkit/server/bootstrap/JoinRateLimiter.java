@@ -37,12 +37,7 @@ public final class JoinRateLimiter {
         long max = limitPerSecond.getAsLong();
         if (requestsInWindow >= max) {
             long waitMs = Math.max(1, (SECOND_NANOS - (now - windowStartNanos)) / 1_000_000);
-            throw new RegistryException(RegistryException.detail(
-                            ErrorCode.OVERLOADED,
-                            "more than " + max + " joins in a second",
-                            "wait, or raise bootstrap.joins-per-second")
-                    .setRetryDelay(RegistryException.millis(waitMs))
-                    .build());
+            throw BootstrapErrors.joinRateExceeded(max, waitMs);
         }
         requestsInWindow++;
     }

@@ -41,8 +41,7 @@ public final class JoinTokens {
 
     private PreprocessedRequest issue(IssueJoinTokenRequest request) {
         if (!request.getTokenId().isEmpty() || !request.getSecretSha256().isEmpty()) {
-            throw invalid(
-                    "tokenId", "the request names the token's id or secret", "leave both out: the registry makes them");
+            throw BootstrapErrors.tokenFieldsSet();
         }
         // A token for a new quorum member must not name the id of a current member.
         if (request.hasMember()) {

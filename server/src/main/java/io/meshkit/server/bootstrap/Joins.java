@@ -94,15 +94,12 @@ public final class Joins {
 
     private PreprocessedRequest join(JoinRequest request, Principal principal) {
         if (!principal.caller().credential().getMethod().equals(AccessResolver.JOIN_METHOD)) {
-            throw RegistryException.of(
-                    ErrorCode.FORBIDDEN,
-                    principal.name() + " did not come with a join token",
-                    "send 'authorization: Bearer mkj_…' with a token of omnirelay mesh bootstrap issue-token");
+            throw BootstrapErrors.joinTokenRequired(principal.name());
         }
         if (!request.getSerial().isEmpty()
                 || !request.getPublicKeySha256().isEmpty()
                 || request.getAttestedCount() > 0) {
-            throw serverFieldsSet();
+            throw BootstrapErrors.serverFieldsSet();
         }
         String spiffeId = SpiffePaths.expand(quorumId, request.getSpiffeId());
         Optional<String> member = SpiffePaths.memberOf(quorumId, spiffeId);
@@ -131,21 +128,15 @@ public final class Joins {
 
     private PreprocessedRequest renew(RenewCertificateRequest request, Principal principal) {
         if (!principal.caller().credential().getMethod().equals(AccessResolver.MTLS_METHOD)) {
-            throw RegistryException.of(
-                    ErrorCode.FORBIDDEN,
-                    principal.name() + " did not come with a certificate",
-                    "present the certificate to be renewed over mTLS");
+            throw BootstrapErrors.certificateRequired(principal.name());
         }
         if (SpiffePaths.memberOf(quorumId, principal.name()).isPresent()) {
             // Members renew on the internal node port. A certificate with a member's name that arrives on a client port
             // cannot come from the member CA.
-            throw RegistryException.of(
-                    ErrorCode.FORBIDDEN,
-                    principal.name() + " is the name of a member of the quorum",
-                    "members renew their certificates among themselves");
+            throw BootstrapErrors.memberOnClientPort(principal.name());
         }
         if (!request.getServerCertificate().isEmpty()) {
-            throw serverFieldsSet();
+            throw BootstrapErrors.serverFieldsSet();
         }
         // A workload that joined in another region keeps that region's trust domain.
         String trustDomain = SpiffePaths.trustDomain(principal.name());
@@ -197,7 +188,7 @@ public final class Joins {
         try {
             clientPortCertificate = Pem.certificate(request.getServerCertificate());
         } catch (CertificateException e) {
-            throw invalid("serverCertificate", "it is not a certificate", "send it as PEM");
+            throw BootstrapErrors.invalidServerCertificate();
         }
         PeerIdentity member = PeerIdentity.of(presentedCertificate);
         PeerIdentity server = PeerIdentity.of(clientPortCertificate);
@@ -223,13 +214,13 @@ public final class Joins {
                 || !request.getPublicKeySha256().isEmpty()
                 || request.hasFirstCertificate()
                 || request.getAddedHostsCount() > 0) {
-            throw serverFieldsSet();
+            throw BootstrapErrors.serverFieldsSet();
         }
         rateLimiter.acquire();
         SigningRequest signingRequest = parse(request.getCertificateRequest());
         byte[] message = PossessionProof.ofRenewal(
                 trustDomain, serial, HexFormat.of().formatHex(signingRequest.publicKeySha256()));
-        Possession.require(signingRequest, message, request.getSignature(), "signature", "certificate");
+        if (!signingRequest.signed(message, request.getSignature().toByteArray())) { throw BootstrapErrors.invalidRenewalProof(); }
         RenewCertificateRequest preparedRequest = request.toBuilder()
                 .setSerial(newSerial())
                 .setPublicKeySha256(ByteString.copyFrom(signingRequest.publicKeySha256()))
@@ -246,28 +237,14 @@ public final class Joins {
                         signingRequest));
     }
 
-    private static RegistryException serverFieldsSet() {
-        return invalid(
-                "serial", "the request sets fields that only the registry may set", "leave serial and hashes out");
-    }
-
     private static SigningRequest parse(String pem) {
         if (pem.length() > CERTIFICATE_REQUEST_BYTES_MAX) {
-            throw new RegistryException(RegistryException.detail(
-                            ErrorCode.LIMIT_EXCEEDED,
-                            "certificateRequest has " + pem.length() + " characters, at most "
-                                    + CERTIFICATE_REQUEST_BYTES_MAX + " are allowed",
-                            "remove optional content from the certificate request: only its key is used")
-                    .setField("certificateRequest")
-                    .build());
+            throw BootstrapErrors.signingRequestTooLong(pem.length(), CERTIFICATE_REQUEST_BYTES_MAX);
         }
         try {
             return SigningRequest.parse(pem);
         } catch (GeneralSecurityException e) {
-            throw invalid(
-                    "certificateRequest",
-                    String.valueOf(e.getMessage()),
-                    "PKCS #10 in PEM with an EC key on P-256 or P-384, or RSA of 2048–4096 bits");
+            throw BootstrapErrors.invalidSigningRequest(e);
         }
     }
 

@@ -29,14 +29,7 @@ public record LastIssuerGuard(Authorities authorities) implements IssuerGuard {
         // Ask again, this time making each member first fetch the keys that it lacks (the argument true).
         List<CaKind> lostKeys = keysLostWithout(leavingMember, authorities.reports(true));
         if (!lostKeys.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "without " + leavingMember
-                            + ", no running member could issue or renew certificates: none has the key of the "
-                            + lostKeys.stream().map(kind -> kind.displayName).collect(Collectors.joining(" or the "))
-                            + (authorities.isEnabled() ? "" : "; members share keys once the upgrade is finalized")
-                            + ". See omnirelay quorum ca status, or repeat with --force",
-                    "give another member the key; if it is lost, use --force and then omnirelay quorum ca rotate");
+            throw BootstrapErrors.lastIssuer(leavingMember, lostKeys, authorities.isEnabled());
         }
     }
 

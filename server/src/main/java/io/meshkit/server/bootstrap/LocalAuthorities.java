@@ -46,7 +46,7 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
         try {
             return Pem.certificate(pem);
         } catch (CertificateException e) {
-            throw invalid("certificate", "it is not a certificate", "send the CA's certificate as PEM");
+            throw BootstrapErrors.invalidCaCertificate();
         }
     }
 
@@ -134,7 +134,7 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
             changed |= file.add(authority);
         }
         if (changed) {
-            LOG.info("now trusting {}", authority.getSubjectX500Principal().getName());
+            LOG.info("Now trusting {}", authority.getSubjectX500Principal().getName());
             // Reload now. A reload that keeps none of the loaded CAs is rejected, which would happen if the old CA were
             // retired before the new one had been loaded.
             var unused = tls.reload();
@@ -162,7 +162,7 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
             changed |= file.retireBefore(generation);
         }
         if (changed) {
-            LOG.info("no longer trusting a {} before generation {}", kind.displayName, generation);
+            LOG.info("No longer trusting a {} before generation {}", kind.displayName, generation);
             var unused = tls.reload();
         }
         if (kind.authority.isOnNodes()) {
@@ -183,10 +183,7 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
                         .setCertificate(signingKey.pem())
                         .setPrivateKey(signingKey.authority().root().privateKeyPem())
                         .build())
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        config.node() + " does not share the key of the " + kind.displayName,
-                        "see its setting bootstrap.share-issuing-keys"));
+                .orElseThrow(() -> BootstrapErrors.keyNotShared(config.node(), kind));
     }
 
     /**
@@ -196,21 +193,13 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
      */
     synchronized void store(IssuingKey key) {
         CaKind kind = CaKind.of(key.getKind());
-        String failure = config.node() + " cannot store the key of the " + kind.displayName + ": ";
         if (!acceptsKeys(kind) || !kind.trustFile(config).trusts(parse(key.getCertificate()))) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    failure + "it does not accept keys, or does not trust that CA",
-                    "see: omnirelay quorum ca status");
+            throw BootstrapErrors.keyNotAccepted(config.node(), kind);
         }
         try {
             new ReceivedKeys(config, kind).store(key.getCertificate(), key.getPrivateKey());
         } catch (IOException | GeneralSecurityException e) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    failure + e.getMessage(),
-                    "make the directory of tls.raft.key writable, or set bootstrap.share-issuing-keys to false",
-                    e);
+            throw BootstrapErrors.keyNotStored(config.node(), kind, e);
         }
     }
 

@@ -57,23 +57,13 @@ public final class MemberAuthority {
         Issuer.SigningKey signingKey = issuer.signingKey();
         X509Certificate memberCa = signingKey.authority().root().certificate();
         if (clientTrust.contains(memberCa)) {
-            throw issuer.cannotIssueError(
-                    "also trusts its member CA for clients: its key could create administrators",
-                    "take the certificate of bootstrap.member-issuer.certificate out of tls.client.ca",
-                    null);
+            throw BootstrapErrors.memberCaTrustedForClients(issuer);
         }
         if (!memberTrust.contains(memberCa)) {
-            throw issuer.cannotIssueError(
-                    "does not trust its own member CA: what it signs would be refused by the members",
-                    "append bootstrap.member-issuer.certificate to the file of tls.raft.ca on every node",
-                    null);
+            throw BootstrapErrors.memberCaNotTrustedByMembers(issuer);
         }
         if (!serverTrust.contains(memberCa)) {
-            throw issuer.cannotIssueError(
-                    "does not give clients its member CA: they would refuse the new member",
-                    "append bootstrap.member-issuer.certificate to the file of bootstrap.server-trust on every node,"
-                            + " and to what clients trust",
-                    null);
+            throw BootstrapErrors.memberCaNotTrustedByClients(issuer);
         }
         return signingKey;
     }
@@ -88,22 +78,14 @@ public final class MemberAuthority {
         if (members.get().stream()
                 .anyMatch(member -> member.role() == Member.Role.VOTER
                         && member.id().value().equals(node))) {
-            throw new RegistryException(RegistryException.detail(
-                            ErrorCode.ALREADY_EXISTS,
-                            node + " is a member of the quorum already",
-                            "give the new node an id that no member ever had")
-                    .setField("member.node")
-                    .build());
+            throw BootstrapErrors.alreadyMember(node);
         }
     }
 
     /** Throws FORBIDDEN if the node is not a member of the quorum. */
     void requireMember(String node) {
         if (members.get().stream().noneMatch(member -> member.id().value().equals(node))) {
-            throw RegistryException.of(
-                    ErrorCode.FORBIDDEN,
-                    node + " is not a member of the quorum",
-                    "its certificate is renewed once it has been added");
+            throw BootstrapErrors.notMember(node);
         }
     }
 

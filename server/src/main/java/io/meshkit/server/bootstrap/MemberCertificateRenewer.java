@@ -128,7 +128,7 @@ final class MemberCertificateRenewer {
             return Math.max(intervalMs, retryDelayMs());
         } catch (RuntimeException e) {
             if (!closed) {
-                LOG.error("renewing this member's certificate failed", e);
+                LOG.error("Failed to renew this member's certificate; will retry", e);
             }
             return PAUSE_MS_MAX;
         }
@@ -137,7 +137,7 @@ final class MemberCertificateRenewer {
     /** Logs each distinct failure only once, because a long-lived certificate may be due for a year. */
     private void warnOnce(String reason) {
         if (!closed && !reason.equals(lastWarning)) {
-            LOG.warn("this member's certificate could not be renewed: {}", reason);
+            LOG.warn("Failed to renew this member's certificate; will retry: {}", reason);
             lastWarning = reason;
         }
     }
@@ -197,7 +197,7 @@ final class MemberCertificateRenewer {
                             certificate -> EarlyRenewal.hasExtraHostNames(certificate, currentCertificate)));
             earlyRenewalReason.ifPresent(reason -> {
                 lastEarlyReason = reason;
-                LOG.info("this member's certificate was renewed early, because {}", reason);
+                LOG.info("This member's certificate was renewed early, because {}", reason);
             });
         }
     }
@@ -234,7 +234,7 @@ final class MemberCertificateRenewer {
         String newSerial = response.getCertificate().getSerial();
         files.replace(currentCertificate, Pem.encode(keys.getPrivate()), response.getCertificateChain());
         LOG.info(
-                "this member's certificate {} was renewed: {} until {}",
+                "This member's certificate {} was renewed; the new certificate {} is valid until {}",
                 serial,
                 newSerial,
                 Instant.ofEpochMilli(Times.unixMs(response.getCertificate().getExpiresAt())));
@@ -263,7 +263,7 @@ final class MemberCertificateRenewer {
         Optional<CurrentIssuer> currentIssuer = issuer.get();
         Predicate<NodeId> canSign =
                 node -> currentIssuer.isEmpty() || currentIssuer.get().holders().contains(node);
-        RegistryException lastError = RegistryException.of(ErrorCode.PRECONDITION_FAILED, "no member has the key", "");
+        RegistryException lastError = BootstrapErrors.noMemberCaKey();
         try {
             if (canSign.test(replica.self())) {
                 return localRenewer.renew(request, replica.self(), currentCertificate, Deadline.inMs(RPC_TIMEOUT_MS));
@@ -282,11 +282,7 @@ final class MemberCertificateRenewer {
                 lastError = e;
             }
         }
-        throw RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "no member could renew it: " + lastError.getMessage(),
-                "see which members have the key of the member CA: omnirelay quorum ca status",
-                lastError);
+        throw BootstrapErrors.renewalFailed(lastError);
     }
 
     /** Stops contacting further members. May be called from any thread. */

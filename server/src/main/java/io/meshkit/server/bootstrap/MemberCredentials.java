@@ -44,7 +44,7 @@ record MemberCredentials(String settingPrefix, Path certificate, Path key, Strin
     Path directory() throws IOException {
         if (!isReplaceable()) {
             throw new IOException(
-                    settingPrefix + ".certificate and " + settingPrefix + ".key are not in one directory");
+                    settingPrefix + ".certificate and " + settingPrefix + ".key must be in the same directory for automatic renewal");
         }
         return Objects.requireNonNull(certificate.getParent());
     }

@@ -74,7 +74,7 @@ public final class MemberRenewal implements AutoCloseable {
             authorities.synchronize();
         } catch (RuntimeException e) {
             if (!loop.isClosed()) {
-                LOG.error("failed to synchronize the CAs with the other members", e);
+                LOG.error("Failed to synchronize the CAs with the other members; will retry", e);
             }
         }
     }

@@ -22,9 +22,7 @@ public final class PossessionAttestor implements Attestor {
     public Map<String, String> attest(JoinRequest request, SigningRequest signingRequest, String tokenId) {
         byte[] message = PossessionProof.ofJoin(
                 quorumId, tokenId, request.getSpiffeId(), HexFormat.of().formatHex(signingRequest.publicKeySha256()));
-        // Throws FORBIDDEN if the signature is invalid. The last two arguments only shape the error message.
-        Possession.require(
-                signingRequest, message, request.getAttestation().getSignature(), "attestation.signature", "token");
+        if (!signingRequest.signed(message, request.getAttestation().getSignature().toByteArray())) { throw BootstrapErrors.invalidJoinProof(); }
         return request.getAttestation().getFactsMap();
     }
 }

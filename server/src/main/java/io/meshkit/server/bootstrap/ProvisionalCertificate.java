@@ -52,7 +52,7 @@ public final class ProvisionalCertificate {
         try {
             issue(config, now);
         } catch (RegistryException | IOException | GeneralSecurityException e) {
-            LOG.warn("this member's certificates are not usable, and it cannot replace them: {}", e.getMessage());
+            LOG.warn("Failed to replace this member's unusable certificates, so it may be unable to rejoin: {}", e.getMessage());
         }
     }
 
@@ -100,8 +100,7 @@ public final class ProvisionalCertificate {
             MemberCredentials.ofClientPort(config)
                     .replace(clientPortCertificate, key, Pem.encode(provisionalCertificate));
         }
-        LOG.warn("this member's certificates have expired or are no longer trusted: it has signed a provisional one,"
-                + " which it renews once it has rejoined the quorum");
+        LOG.warn("This member's certificates have expired or are no longer trusted; using a provisional certificate until the member has rejoined the quorum");
     }
 
     private static boolean isUsable(X509Certificate certificate, TrustFile trust, Instant now) {

@@ -88,7 +88,7 @@ final class ReceivedKeys {
                 + ".key";
         SecretFiles.write(directory.resolve(name), certificatePem.stripTrailing() + "\n" + root.privateKeyPem());
         LOG.info(
-                "stored the key of {} in {}",
+                "Stored the key of {} in {}",
                 root.certificate().getSubjectX500Principal().getName(),
                 directory.resolve(name));
     }
@@ -109,7 +109,7 @@ final class ReceivedKeys {
                     keys.add(new Key(file, Pem.certificate(TextFiles.read(file))));
                 } catch (IOException | CertificateException e) {
                     // Skip an unreadable key. The node then fetches it from another member again.
-                    LOG.debug("ignoring {}: {}", file, e.getMessage());
+                    LOG.debug("Ignoring {}: {}", file, e.getMessage());
                 }
             }
         }

@@ -25,10 +25,7 @@ final class SpiffePaths {
             return spiffeId.isEmpty() ? "" : SCHEME + trustDomain + "/" + spiffeId;
         }
         if (!spiffeId.startsWith(SCHEME + trustDomain + "/")) {
-            throw invalid(
-                    "spiffeId",
-                    "the SPIFFE id is of another trust domain",
-                    "begin it with " + SCHEME + trustDomain + "/, or give the path alone");
+            throw BootstrapErrors.foreignTrustDomain(trustDomain);
         }
         return spiffeId;
     }

@@ -82,15 +82,7 @@ public final class TrustFile {
         try {
             return Pem.certificates(TextFiles.read(file));
         } catch (IOException | CertificateException e) {
-            throw unreadable(e);
+            throw BootstrapErrors.trustFileUnreadable(setting, e);
         }
-    }
-
-    private RegistryException unreadable(Exception cause) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "this node cannot read the CA certificates of " + setting,
-                "check that file on that node",
-                cause);
     }
 }

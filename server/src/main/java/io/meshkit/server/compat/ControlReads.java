@@ -78,7 +78,7 @@ final class ControlReads {
                 DiffShardsResponse.getDefaultInstance(),
                 DiffShardsResponse::getNextCursor,
                 page -> page.getDiffsList().stream(),
-                "narrow the range, or page through /meshkit/shards/diff",
+                "Narrow the range, or use the paginated endpoint /meshkit/shards/diff",
                 deadline);
         return ShardFeed.withResumablePositions(diffs);
     }
@@ -98,7 +98,7 @@ final class ControlReads {
                 ListPeersResponse.getDefaultInstance(),
                 ListPeersResponse::getNextCursor,
                 page -> page.getPeersList().stream().map(ControlReads::withoutAnnotations),
-                "page through /meshkit/peers",
+                "Use the paginated endpoint /meshkit/peers",
                 deadline);
     }
 
@@ -118,7 +118,7 @@ final class ControlReads {
                         .filter(leadership -> LeadershipFeed.hasLeader(leadership) && filter.matches(leadership))
                         .map(leadership ->
                                 leadership.toBuilder().clearCandidates().build()),
-                "name a scope",
+                "Filter the request by scope.",
                 deadline);
     }
 
@@ -165,10 +165,7 @@ final class ControlReads {
     private static <T> void addWithinLimit(List<T> page, List<T> items, String hint) {
         items.addAll(page);
         if (items.size() > RESPONSE_ITEMS_MAX) {
-            throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "the response would have more than " + RESPONSE_ITEMS_MAX + " elements",
-                    hint);
+            throw CompatErrors.tooManyItems(RESPONSE_ITEMS_MAX, hint);
         }
     }
 }

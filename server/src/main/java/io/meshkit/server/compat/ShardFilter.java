@@ -56,10 +56,7 @@ record ShardFilter(String namespace, String owner, List<Integer> statuses, Strin
     private static int parseStatus(String text) {
         Integer number = STATUSES.get(text.toLowerCase(Locale.ROOT));
         if (number == null) {
-            throw invalid(
-                    "status",
-                    "unknown status: " + (text.length() > 64 ? text.substring(0, 64) + "…" : text),
-                    "active, draining, paused or disabled");
+            throw CompatErrors.unknownStatus(text);
         }
         return number;
     }

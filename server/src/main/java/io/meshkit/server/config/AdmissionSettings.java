@@ -31,7 +31,7 @@ final class AdmissionSettings {
                             100_000,
                             1,
                             10_000_000,
-                            "Burst size: calls that an identity may make at once after being idle.")
+                            "Burst size: calls that an identity may send at once after being idle.")
                     .reloadable(),
             number(
                             "admission.identity-calls-max",
@@ -78,10 +78,10 @@ final class AdmissionSettings {
                             0,
                             1L << 20,
                             1L << 40,
-                            "Heap for requests and for the state of calls, watches and xDS streams. Beyond that, only"
-                                    + " the reserves are left.")
+                            "Heap for requests and for the state of calls, watches and xDS streams."
+                                    + " Above this limit, calls get OVERLOADED unless reserved capacity covers them.")
                     .zeroMeans("a sixth of the heap")
-                    .hazard("too high: clients can make the node run out of memory")
+                    .hazard("too high: clients can exhaust the node's memory")
                     .reloadable(),
             number(
                             "admission.response-bytes-max",
@@ -89,8 +89,8 @@ final class AdmissionSettings {
                             64L << 20,
                             1L << 20,
                             1L << 40,
-                            "Bytes of large list responses that their callers have not received yet. Beyond that, only"
-                                    + " the reserves are left.")
+                            "Bytes of large list responses that their callers have not received yet."
+                                    + " Above this limit, calls get OVERLOADED unless reserved capacity covers them.")
                     .reloadable(),
             number(
                             "admission.unsent-bytes-max",
@@ -98,10 +98,11 @@ final class AdmissionSettings {
                             0,
                             1L << 20,
                             1L << 40,
-                            "Bytes of all responses and stream messages that their callers have not received yet. Beyond"
-                                    + " that, only the reserves are left.")
+                            "Bytes of all responses and stream messages that their callers have not"
+                                    + " received yet. Above this limit,"
+                                    + " calls get OVERLOADED unless reserved capacity covers them.")
                     .zeroMeans("a sixth of the heap")
-                    .hazard("too high: clients that do not read can make the node run out of memory")
+                    .hazard("too high: clients that do not read can exhaust the node's memory")
                     .reloadable(),
             number(
                             "admission.registration-linger-ms",

@@ -96,21 +96,20 @@ final class AuthenticationSettings {
         if (issuer.isEmpty()) {
             if (!file.isEmpty() || !url.isEmpty()) {
                 // Keys are configured, but no issuer.
-                problems.add(JWT + "issuer must be given with its keys");
+                problems.add(ConfigErrors.missingJwtIssuer());
             }
             return null;
         }
         if (file.isEmpty() == url.isEmpty()) {
-            problems.add(JWT + "jwks-file or " + JWT + "jwks-url must be given, and not both");
+            problems.add(ConfigErrors.noSingleJwksSource());
         }
         if (!url.isEmpty() && !isHttps(url)) {
-            problems.add(JWT + "jwks-url: '" + url + "' is not an https URL with a host");
+            problems.add(ConfigErrors.invalidJwksUrl(url));
         }
         String prefix = values.text(JWT + "prefix");
         // Append a sample character to test whether the prefix can begin a valid principal name.
         if (!AccessChecks.isPrincipal(prefix + "x") || prefix.startsWith("spiffe:")) {
-            problems.add(JWT + "prefix: '" + prefix + "' cannot begin a principal: letters, digits and . _ @ : / + = -,"
-                    + " and not meshkit:, system: or spiffe:");
+            problems.add(ConfigErrors.invalidJwtPrefix(prefix));
         }
         String audience = values.text(JWT + "audience");
         return new ServerConfig.Jwt(
@@ -144,7 +143,7 @@ final class AuthenticationSettings {
                 Stream.of(text.split(",", -1)).map(String::trim).collect(Collectors.toCollection(TreeSet::new));
         for (String name : names) {
             if (!JwtRules.ALGORITHMS.contains(name)) {
-                problems.add(JWT + "algorithms: '" + name + "' is none of " + String.join(", ", JwtRules.ALGORITHMS));
+                problems.add(ConfigErrors.unknownJwtAlgorithm(name));
             }
         }
         return names.stream()

@@ -106,7 +106,7 @@ final class BootstrapSettings {
             @Nullable Path key,
             List<String> problems) {
         if ((certificate == null) != (key == null)) {
-            problems.add(certificateName + " and " + keyName + " go together: give both or neither");
+            problems.add(ConfigErrors.incompleteIssuer(certificateName, keyName));
         }
     }
 

@@ -96,9 +96,9 @@ public final class ConfigLoader {
         try {
             return TextFiles.read(file);
         } catch (NoSuchFileException e) {
-            throw new ConfigException(List.of(file + ": no such file"));
+            throw ConfigErrors.fileNotFound(file);
         } catch (IOException e) {
-            throw new ConfigException(List.of(file + ": cannot be read: " + e.getMessage()));
+            throw ConfigErrors.fileUnreadable(file, e);
         }
     }
 
@@ -107,7 +107,7 @@ public final class ConfigLoader {
         for (String flag : flags) {
             int equals = flag.indexOf('=');
             if (equals < 1) {
-                problems.add("--set " + flag + ": expected key=value");
+                problems.add(ConfigErrors.malformedOverride(flag));
             } else {
                 values.put(flag.substring(0, equals), new RawSetting(flag.substring(equals + 1), "--set"));
             }
@@ -119,7 +119,7 @@ public final class ConfigLoader {
     private RawSetting validate(String key, RawSetting raw) {
         Setting setting = Settings.find(key);
         if (setting == null) {
-            problems.add(raw.origin() + ": " + key + ": no such setting" + suggestion(key));
+            problems.add(ConfigErrors.unknownSetting(raw.origin() + ": " + key, suggestion(key)));
             return raw;
         }
         String text = setting.normalize(raw.text());
@@ -169,7 +169,7 @@ public final class ConfigLoader {
                 && !key.startsWith("transport-policy.")) {
             values.put(key, new RawSetting(missingValuePlaceholder, "not given"));
         } else if (setting.defaultValue() == null) {
-            problems.add(key + ": must be given. " + setting.description());
+            problems.add(ConfigErrors.missingSetting(key, setting));
         } else {
             values.put(key, new RawSetting(setting.defaultValue(), RawSetting.DEFAULT));
         }

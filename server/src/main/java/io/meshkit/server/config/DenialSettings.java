@@ -20,7 +20,7 @@ final class DenialSettings {
                             3_600_000,
                             "How often a node writes denied attempts to the audit history, batched in one entry.")
                     .zeroMeans("never; they appear only in the node's log and metrics")
-                    .hazard("too low: denied callers make the history grow; too high: more attempts are lost when a"
+                    .hazard("too low: denied callers fill the audit history; too high: more attempts are lost when a"
                             + " node fails")
                     .reloadable(),
             number(

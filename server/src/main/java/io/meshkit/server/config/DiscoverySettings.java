@@ -26,7 +26,8 @@ final class DiscoverySettings {
                     10_000,
                     1,
                     1_000_000,
-                    "xDS streams on this node, which one identity may use up. Beyond that, only the reserves are left."),
+                    "Maximum xDS streams on this node, not counting reserved capacity."
+                            + " One identity may use all of them."),
             Setting.number(
                     "xds.stale-ms-max",
                     "ms",
@@ -77,7 +78,7 @@ final class DiscoverySettings {
     static ServerConfig.@Nullable Dns dns(ResolvedSettings values, List<String> problems) {
         String domain = values.text("dns.domain");
         if (!DOMAIN.matcher(domain).matches()) {
-            problems.add("dns.domain: must be a domain name of at most 100 characters, such as mesh.internal");
+            problems.add(ConfigErrors.invalidDnsDomain());
         }
         int port = (int) values.number("dns.port");
         return port == 0

@@ -24,8 +24,8 @@ final class JournalSettings {
                             10_000,
                             1,
                             1_000_000,
-                            "Open watches on this node, which one identity may use up. Beyond that, only the reserves"
-                                    + " are left.")
+                            "Maximum open watches on this node, not counting reserved capacity."
+                                    + " One identity may use all of them.")
                     .reloadable(),
             number(
                             "watch.buffer-revisions-max",

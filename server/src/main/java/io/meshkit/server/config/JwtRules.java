@@ -38,7 +38,7 @@ public record JwtRules(
         algorithms = Set.copyOf(algorithms);
         for (JWSAlgorithm algorithm : algorithms) {
             if (!ALGORITHMS.contains(algorithm.getName())) {
-                throw new IllegalArgumentException(algorithm + " is none of " + ALGORITHMS);
+                throw new IllegalArgumentException(algorithm + " is not one of " + ALGORITHMS);
             }
         }
     }

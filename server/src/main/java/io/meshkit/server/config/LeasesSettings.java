@@ -21,7 +21,7 @@ final class LeasesSettings {
                             86_400_000,
                             "How long a peer stays suspect after its lease's TTL before its status becomes left. The"
                                     + " leader's setting applies.")
-                    .hazard("low: a restart of a peer or a short partition makes it leave")
+                    .hazard("low: a restart of a peer or a short partition changes its status to left")
                     .reloadable(),
             number(
                             "leases.checkpoint-interval-ms",

@@ -13,6 +13,6 @@ final class MetricsSettings {
     static final List<Setting> ALL = List.of(toggle(
             "metrics.former-names",
             true,
-            "Also exports metrics under their former names, for dashboards made for release 1657bbb. A later release"
+            "Also exports metrics under their former names, for dashboards written for release 1657bbb. A later release"
                     + " will turn this off by default."));
 }

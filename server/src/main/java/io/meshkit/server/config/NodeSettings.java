@@ -60,7 +60,7 @@ final class NodeSettings {
                             "",
                             "Origins of the web pages that may call the REST API (CORS), comma-separated, as in"
                                     + " https://console.example.org; * for all. Empty: none.")
-                    .hazard("*: any page can use a token that somebody types into it")
+                    .hazard("*: any page can use a token that a user types into it")
                     .reloadable(),
             text("members[].node", null, "Name of a member."),
             text("members[].host", null, "Host at which the other members and clients reach the member."),
@@ -76,20 +76,20 @@ final class NodeSettings {
                             "tls.client.mtls-https",
                             "optional",
                             List.of("off", "optional", "required"),
-                            "Whether HTTP/2 and HTTP/1.1 on the HTTPS port ask for a client certificate.")
+                            "Whether HTTP/2 and HTTP/1.1 on the HTTPS port request a client certificate.")
                     .hazard("required locks out callers that have only a token, and probes of /livez and /readyz; off"
                             + " leaves tokens as the only credential"),
             choice(
                             "tls.client.mtls-http3",
                             "optional",
                             List.of("off", "optional", "required"),
-                            "Whether HTTP/3 on the HTTPS port asks for a client certificate.")
+                            "Whether HTTP/3 on the HTTPS port requests a client certificate.")
                     .hazard("a caller refused over HTTP/3 sees a connection that opens and then closes"),
             choice(
                             "tls.client.mtls-grpc",
                             "optional",
                             List.of("off", "optional", "required"),
-                            "Whether the gRPC port asks for a client certificate.")
+                            "Whether the gRPC port requests a client certificate.")
                     .hazard("required locks out the SDK and the CLI if they have only a token"),
             path(
                     "tls.client.named[].certificate",

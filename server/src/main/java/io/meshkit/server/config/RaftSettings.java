@@ -89,7 +89,7 @@ final class RaftSettings {
                             1,
                             64,
                             "Maximum log entries that are proposed but not yet applied. See also raft.pipelining.")
-                    .hazard("a higher value makes entries smaller and more costly on a fast network"),
+                    .hazard("a higher value results in smaller entries and more overhead on a fast network"),
             toggle(
                     "raft.pipelining",
                     true,
@@ -229,8 +229,7 @@ final class RaftSettings {
     private static boolean isOrdered(ResolvedSettings values, String name, List<String> problems) {
         boolean ordered = duration(values, name + "-min").compareTo(duration(values, name + "-max")) < 0;
         if (!ordered) {
-            problems.add("raft." + name + "-min-ms must be less than raft." + name
-                    + "-max-ms: split votes are resolved by the difference");
+            problems.add(ConfigErrors.emptyTimeoutRange(name));
         }
         return ordered;
     }

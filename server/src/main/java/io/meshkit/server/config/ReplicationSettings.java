@@ -23,7 +23,7 @@ final class ReplicationSettings {
                             + " on all nodes of a region. Read again for each connection. Empty: the node cannot"
                             + " replicate."),
             Setting.path(KEY, "", "The certificate's unencrypted private key, as PEM.")
-                    .hazard("anyone with this key can read the other regions, and make their primary step down"),
+                    .hazard("anyone with this key can read the other regions, and force their primary to step down"),
             Setting.path(CA, "", "PEM file of the CAs that verify the server certificates of the other regions."));
 
     /** Returns the TLS files, or null unless all are set. Adds a problem if only some are. */
@@ -35,7 +35,7 @@ final class ReplicationSettings {
             return new ServerConfig.Tls(values.path(CERTIFICATE), values.path(KEY), values.path(CA));
         }
         if (missing.size() < ALL.size()) {
-            problems.add(String.join(" and ", missing) + ": missing; give all settings of replication, or none");
+            problems.add(ConfigErrors.incompleteReplication(missing));
         }
         return null;
     }

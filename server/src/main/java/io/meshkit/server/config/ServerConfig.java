@@ -307,7 +307,7 @@ public record ServerConfig(
         try {
             return UUID.fromString(text);
         } catch (IllegalArgumentException e) {
-            problems.add("cluster.id: '" + text + "' is not a UUID");
+            problems.add(ConfigErrors.invalidClusterId(text));
             return new UUID(0, 0);
         }
     }
@@ -319,9 +319,7 @@ public record ServerConfig(
                 .toList();
         origins.stream()
                 .filter(origin -> !ORIGIN.matcher(origin).matches())
-                .forEach(origin -> problems.add("listen.cors-origins: '" + origin
-                        + "' is not an origin: give only scheme, host and port, as in https://console.example.org:8443,"
-                        + " or *"));
+                .forEach(origin -> problems.add(ConfigErrors.invalidOrigin(origin)));
         return origins;
     }
 
@@ -352,21 +350,21 @@ public record ServerConfig(
 
     private void check(List<String> problems) {
         if (initialState == InitialState.JOIN && members.size() < 2) {
-            problems.add("members: node.initial-state is join, so name a member of the quorum beside " + node);
+            problems.add(ConfigErrors.noMemberToJoin(node));
         }
         Set<String> names = new HashSet<>();
         for (Member member : members) {
             if (!NODE_ID.matcher(member.node()).matches()) {
-                problems.add("members: '" + member.node() + "' is not a valid node id: 1–63 of A–Z a–z 0–9 . _ -");
+                problems.add(ConfigErrors.invalidNodeId(member.node()));
             }
             if (!names.add(member.node())) {
-                problems.add("members: " + member.node() + " is listed twice");
+                problems.add(ConfigErrors.duplicateMember(member.node()));
             }
         }
         if (names.contains(node)) {
             checkPorts(problems);
         } else {
-            problems.add("node.id: " + node + " is not in members " + names);
+            problems.add(ConfigErrors.nodeNotListed(node, names));
         }
     }
 
@@ -376,13 +374,12 @@ public record ServerConfig(
                 || self.grpcPort() != listen.grpcPort()
                 || self.raftPort() != listen.raftPort()
                 || self.nodePort() != listen.nodePort()) {
-            problems.add(
-                    "listen: the ports differ from those of " + node + " in members, where the others look for it");
+            problems.add(ConfigErrors.portsMismatch(node));
         }
         Set<Integer> ports =
                 Set.copyOf(List.of(listen.httpsPort(), listen.grpcPort(), listen.raftPort(), listen.nodePort()));
         if (ports.size() < 4) {
-            problems.add("listen: https-port, grpc-port, raft-port and node-port must differ");
+            problems.add(ConfigErrors.duplicatePorts());
         }
     }
 
@@ -400,7 +397,7 @@ public record ServerConfig(
         return members.stream()
                 .filter(member -> member.node().equals(nodeId))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no member: " + nodeId));
+                .orElseThrow(() -> new IllegalArgumentException("unknown member: " + nodeId));
     }
 
     /** Returns the TLS files of the client ports. */

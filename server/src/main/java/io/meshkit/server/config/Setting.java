@@ -112,7 +112,7 @@ public record Setting(
         return switch (type) {
             case TEXT, PATH -> text.isBlank() ? "must not be empty" : null;
             case SWITCH -> text.equals("true") || text.equals("false") ? null : "is neither true nor false";
-            case CHOICE -> choices.contains(text) ? null : "is none of " + String.join(", ", choices);
+            case CHOICE -> choices.contains(text) ? null : "is not one of " + String.join(", ", choices);
             case NUMBER -> problemWithNumber(text);
         };
     }
@@ -125,6 +125,6 @@ public record Setting(
             return "is not a whole number" + (unit.isEmpty() ? "" : " of " + unit);
         }
         boolean valid = (value >= min && value <= max) || (value == 0 && !zeroMeaning.isEmpty());
-        return valid ? null : "is not within " + min + " and " + max + " (" + unit + ")";
+        return valid ? null : "is not between " + min + " and " + max + " (" + unit + ")";
     }
 }

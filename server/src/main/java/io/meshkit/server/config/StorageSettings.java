@@ -64,7 +64,7 @@ final class StorageSettings {
                             1_000,
                             10,
                             60_000,
-                            "How often free disk space is checked; a leader also asks the other members.")
+                            "How often free disk space is checked; a leader also polls the other members.")
                     .reloadable(),
             number(
                             "storage.scrub-interval-ms",
@@ -94,7 +94,7 @@ final class StorageSettings {
                             365 * DAY_MS,
                             "How often the node compares the hash of its records with those of the other members.")
                     .zeroMeans("never")
-                    .hazard("low: every check makes each voter read all records")
+                    .hazard("low: each voter reads all records for every check")
                     .reloadable());
 
     static ServerConfig.Scrubbing readScrubbing(ResolvedSettings values) {
@@ -116,7 +116,7 @@ final class StorageSettings {
         long cacheBytes = values.number("storage.block-cache-bytes");
         long writeBufferBytes = values.number("storage.write-buffer-bytes-max");
         if (writeBufferBytes > cacheBytes) {
-            problems.add("storage.write-buffer-bytes-max must be at most storage.block-cache-bytes");
+            problems.add(ConfigErrors.writeBufferTooLarge());
         }
         return new RocksDbOptions(
                 cacheBytes,

@@ -40,7 +40,7 @@ final class TracingSettings {
         URI endpoint = parseEndpoint(text);
         if (endpoint == null) {
             // Do not quote the value, which may contain a password.
-            problems.add(ENDPOINT + ": must be an http or https address without a user, such as http://localhost:4318");
+            problems.add(ConfigErrors.invalidTracingEndpoint(ENDPOINT));
             return null;
         }
         return new ServerConfig.Traces(endpoint, values.number(SAMPLED));

@@ -42,7 +42,7 @@ public final class YamlSource {
             if (root instanceof MappingNode) {
                 source.walk("", root);
             } else {
-                problems.add(name + ": a mapping is expected at the top");
+                problems.add(ConfigErrors.notMapping(name));
             }
         }
         return source.values;
@@ -52,7 +52,7 @@ public final class YamlSource {
         try {
             return YamlReader.readNodes(document);
         } catch (ExceededException e) {
-            problems.add(name + " exceeds a limit of the format yaml: " + e.getMessage());
+            problems.add(ConfigErrors.yamlLimitExceeded(name, e));
             return null;
         } catch (MarkedYAMLException e) {
             String problem = e.getProblem().contains("(TAB)") ? "a tab is used to indent; use spaces" : e.getProblem();
@@ -74,7 +74,7 @@ public final class YamlSource {
                 }
             }
             case ScalarNode scalar -> put(key, scalar);
-            default -> problems.add(location(node) + ": aliases are not supported");
+            default -> problems.add(ConfigErrors.alias(location(node)));
         }
     }
 
@@ -82,7 +82,7 @@ public final class YamlSource {
         if (tuple.getKeyNode() instanceof ScalarNode name) {
             walk(key.isEmpty() ? name.getValue() : key + "." + name.getValue(), tuple.getValueNode());
         } else {
-            problems.add(location(tuple.getKeyNode()) + ": a key must be a word");
+            problems.add(ConfigErrors.complexKey(location(tuple.getKeyNode())));
         }
     }
 
@@ -91,7 +91,7 @@ public final class YamlSource {
             return; // an empty section, or a value left out
         }
         if (values.put(key, new RawSetting(scalar.getValue(), location(scalar))) != null) {
-            problems.add(location(scalar) + ": " + key + " is given twice");
+            problems.add(ConfigErrors.duplicateKey(location(scalar), key));
         }
     }
 

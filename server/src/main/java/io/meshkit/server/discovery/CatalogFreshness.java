@@ -55,7 +55,7 @@ public final class CatalogFreshness implements AutoCloseable {
         try {
             confirm(Deadline.inMs(CONFIRM_TIMEOUT_MS));
         } catch (RuntimeException e) {
-            LOG.debug("failed to confirm that services are current: {}", e.getMessage());
+            LOG.debug("Failed to confirm that services are current: {}", e.getMessage());
         }
     }
 

@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 
 /** Applies {@link FairShares} to the peers and service records of the {@link Catalog}. Thread-safe. */
 final class CatalogLimit {
-    static final String HINT = "remove or shrink some peers or service records, or increase the node's heap";
 
     private static final Logger LOG = LoggerFactory.getLogger(CatalogLimit.class);
     /** Starts the key of a service record. A peer's key is its id, which cannot contain a space. */
@@ -99,11 +98,11 @@ final class CatalogLimit {
     synchronized void logEvictions() {
         if (unloggedEviction != null) {
             LOG.warn(
-                    "{}; {} uses the most, and has lost {}; {}",
+                    "Discovery is incomplete: {}; {} uses the most memory, so its record {} was dropped. {}",
                     describe(leftOutCount()),
                     unloggedEviction.cause(),
                     unloggedEviction.key(),
-                    HINT);
+                    DiscoveryErrors.CATALOG_FULL_HINT);
             unloggedEviction = null;
         }
     }

@@ -135,9 +135,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
             RegionRole role = RegionStates.row(view).getRole();
             // The region is still copying the primary's records, or has diverged from them in a forced failover.
             if (role == RegionRole.REGION_ROLE_BACKFILLING || role == RegionRole.REGION_ROLE_INVALIDATED) {
-                throw new RegistryException(Errors.precondition(
-                        "this region does not have the primary's records",
-                        "ask another region; omnirelay mesh replication status shows details"));
+                throw DiscoveryErrors.regionNotInSync();
             }
             return catalog.update(view, pendingChanges);
         }
@@ -168,9 +166,9 @@ public final class Discovery implements ApplyListener, AutoCloseable {
             }
             return true;
         } catch (RegistryException e) {
-            LOG.debug("failed to refresh services: {}", e.getMessage());
+            LOG.debug("Failed to refresh services: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("failed to refresh services; will retry", e);
+            LOG.warn("Failed to refresh services; will retry", e);
         }
         return false;
     }

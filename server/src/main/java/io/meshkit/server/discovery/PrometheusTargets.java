@@ -71,7 +71,6 @@ public final class PrometheusTargets {
     private static final long SERVICE_EXCESS_BYTES_MAX = 16 << 20;
 
     private static final long EXCESS_BYTES_MAX = 256 << 20;
-    private static final String HINT = "request fewer services at a time, with service=NAME";
     private static final Pattern INVALID_IN_LABEL_NAME = Pattern.compile("[^A-Za-z0-9_]");
 
     private final Discovery discovery;
@@ -111,10 +110,7 @@ public final class PrometheusTargets {
         Check check = new Check();
         for (String parameter : query.isEmpty() ? new String[0] : query.split("&", -1)) {
             if (!parameter.startsWith(PARAMETER)) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "unknown query parameter: " + Check.quote(parameter),
-                        "use service=NAME, once for each service; or no parameter, for all services");
+                throw DiscoveryErrors.unknownParameter(parameter);
             }
             String name = decode(parameter.substring(PARAMETER.length()));
             ServiceNames.check("service", name, check);
@@ -130,8 +126,7 @@ public final class PrometheusTargets {
         try {
             return URLDecoder.decode(value, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "malformed service name: " + Check.quote(value), "write % as %25", e);
+            throw DiscoveryErrors.malformedServiceName(value, e);
         }
     }
 
@@ -154,7 +149,7 @@ public final class PrometheusTargets {
                 .toList();
         try (StoreSnapshot view = discovery.snapshot()) {
             PeerLabels peerLabels = new PeerLabels(view, grants, nowMs);
-            ChargedBody body = new ChargedBody(HINT);
+            ChargedBody body = new ChargedBody(DiscoveryErrors.FEWER_SERVICES_HINT);
             body.append("[");
             String separator = "";
             for (ResolvedService service : visibleServices) {
@@ -204,10 +199,7 @@ public final class PrometheusTargets {
             serviceExcessBytes += excess;
             excessBytes += excess;
             if (excessBytes > EXCESS_BYTES_MAX) {
-                throw RegistryException.of(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "the large peers of these services exceed " + EXCESS_BYTES_MAX + " bytes",
-                        HINT);
+                throw DiscoveryErrors.peersTooLarge(EXCESS_BYTES_MAX);
             }
             return grants.checkAccess(READ_PEER, ref, peer, nowMs) == null
                     ? labels("peer", peer.getMeta().getLabelsMap())

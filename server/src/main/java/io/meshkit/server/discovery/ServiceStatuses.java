@@ -92,7 +92,7 @@ public record ServiceStatuses(
         if (matchingStatuses.isEmpty() && !name.isEmpty()) {
             throw catalog.limit()
                     .describeLeftOut(List.of(name))
-                    .map(message -> RegistryException.of(ErrorCode.LIMIT_EXCEEDED, message, CatalogLimit.HINT))
+                    .map(DiscoveryErrors::catalogFull)
                     .orElseGet(() -> new RegistryException(ServiceNames.notFound(name)));
         }
         return GetServiceStatusResponse.newBuilder()
@@ -167,7 +167,7 @@ public record ServiceStatuses(
     private ServiceFinding limitFinding(String message) {
         return ServiceFindings.createFinding(
                 ServiceFindingKind.SERVICE_FINDING_KIND_REFUSED,
-                "on " + node + ", " + message + "; " + CatalogLimit.HINT);
+                "on " + node + ", " + message + ". " + DiscoveryErrors.CATALOG_FULL_HINT);
     }
 
     private ServiceFinding rejectionFinding(TreeMap<String, String> reasons) {

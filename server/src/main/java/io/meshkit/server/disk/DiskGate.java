@@ -56,9 +56,9 @@ public final class DiskGate {
         long limit = wasLow ? min + min / HYSTERESIS_DIVISOR : min;
         low = min > 0 && currentFreeBytes < limit + currentCompactionBytes;
         if (low && !wasLow) {
-            LOG.warn("disk low: {}: while this node leads, mutations that add data are refused", describeShortage());
+            LOG.warn("Disk space is low ({}); while this node is the leader, mutations that add data are refused", describeShortage());
         } else if (wasLow && !low) {
-            LOG.info("disk is no longer low: {} bytes free", currentFreeBytes);
+            LOG.info("Disk space is no longer low: {} bytes free", currentFreeBytes);
         }
     }
 
@@ -75,17 +75,17 @@ public final class DiskGate {
         majorityHasRoom = membersWithLowDisk == 0 || membersWithSpace >= majority;
         if (hadRoom && !majorityHasRoom) {
             LOG.warn(
-                    "disk low on {} other members: no majority has room, so mutations that add data are" + " refused",
+                    "Disk space is low on {} other members; mutations that add data are refused until a majority has enough space",
                     membersWithLowDisk);
         } else if (!hadRoom && majorityHasRoom) {
-            LOG.info("a majority has room on its disks again");
+            LOG.info("A majority of the members has enough disk space again");
         }
     }
 
     private String describeShortage() {
         return String.format(
                 Locale.ROOT,
-                "%d bytes free, less than storage.free-bytes-min %d and %d for compactions",
+                "%d bytes free, less than storage.free-bytes-min %d plus %d for compactions",
                 freeBytes,
                 freeBytesMin.getAsLong(),
                 compactionBytes);
@@ -126,13 +126,12 @@ public final class DiskGate {
         }
         rejectedCommands.inc();
         String reason = low
-                ? "the disk of " + node + ", which leads, has " + describeShortage()
-                : "the disks of " + lowDiskMemberCount + " other members are low, so that no majority has room";
+                ? "the disk of the leader " + node + " has " + describeShortage()
+                : lowDiskMemberCount + " other members are low on disk space, and no majority has enough";
         throw new RegistryException(RegistryException.detail(
-                        ErrorCode.OVERLOADED,
-                        reason + ": mutations that add data are refused",
-                        "free space on the disk, or remove records; reads and removals still work, and the condition"
-                                + " clears automatically")
+                ErrorCode.OVERLOADED,
+                "mutations that add data are refused, because " + reason,
+                "Free disk space, or remove records. Reads and removals still work, and writes resume automatically.")
                 .setRetryDelay(RegistryException.millis(RETRY_DELAY_MS))
                 .build());
     }

@@ -55,7 +55,7 @@ public final class DiskWatch {
         try {
             check();
         } catch (RuntimeException e) {
-            LOG.error("failed to check free disk space", e);
+            LOG.error("Failed to check free disk space; will retry", e);
         }
         Pause.sleep(intervalMs);
     }

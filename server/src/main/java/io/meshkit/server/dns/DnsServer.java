@@ -46,7 +46,7 @@ public final class DnsServer {
                 (query, isUdp, client, server) -> admission.tryAdmitDnsQuery(client)
                         ? responder.respond(query, isUdp, client, server)
                         : Optional.empty());
-        LOG.info("serving DNS for {} on {}:{}", config.domain(), config.host(), config.port());
+        LOG.info("Serving DNS for {} on {}:{}", config.domain(), config.host(), config.port());
         return listener;
     }
 }

@@ -157,10 +157,7 @@ public final class ActiveFault implements ServerInterceptor {
             if ((transport != null && refuses(transport.transportName())) || !applyToCall()) {
                 return Errors.refuse(
                         call,
-                        RegistryException.of(
-                                ErrorCode.NO_LEADER,
-                                "refused by experiment " + fault.experiment().getNumber(),
-                                "ask another node; omnirelay mesh experiments status says until when"));
+                        ExperimentErrors.injectedFault(fault.experiment().getNumber()));
             }
         }
         return next.startCall(call, headers);

@@ -45,16 +45,13 @@ public record ExperimentGate(SteadyState steadyState) {
         ExperimentPlan plan = request.getPlan();
         steadyState
                 .blastRadiusProblem(plan)
-                .ifPresent(problem -> refuse(problem, "name fewer than half of the voting members"));
+                .ifPresent(problem -> { throw ExperimentErrors.invalidTargets(problem); });
         String leader = steadyState.replica().leader().map(NodeId::value).orElse("");
-        // Check the health of all voters; the empty list excludes none.
-        Optional.ofNullable(steadyState.check(List.of()).problem())
-                .ifPresent(problem -> refuse(
-                        "cannot start an experiment now: " + problem,
-                        "all members must have chaos.enabled, be ready, and pass their steady probes"));
+        String healthProblem = steadyState.checkAll().problem();
+if (healthProblem != null) { throw ExperimentErrors.notSteady(healthProblem); }
         if (plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_TRANSFER
                 && !plan.getNodesList().equals(List.of(leader))) {
-            refuse("only the leader can transfer leadership", "name " + leader);
+            throw ExperimentErrors.targetNotLeader(leader);
         }
     }
 
@@ -65,9 +62,5 @@ public record ExperimentGate(SteadyState steadyState) {
             return latestExperiment != null
                     && latestExperiment.getConfirmation().equals(request.getConfirmation());
         }
-    }
-
-    private static void refuse(String problem, String hint) {
-        throw new RegistryException(Errors.precondition(problem, hint));
     }
 }

@@ -167,7 +167,7 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
                     try {
                         step();
                     } catch (RuntimeException e) {
-                        LOG.warn("experiment {}: {}", experiment.getNumber(), e.getMessage());
+                        LOG.warn("Failed to run the next step of chaos experiment {}; will retry: {}", experiment.getNumber(), e.getMessage());
                     }
                     var unused = changes.tryAcquire(INTERVAL_MS, TimeUnit.MILLISECONDS);
                 }
@@ -212,7 +212,7 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
                 toleranceDeadline = toleranceDeadline != null
                         ? toleranceDeadline
                         : Deadline.inMs(plan.hasTolerance() ? Times.ms(plan.getTolerance()) : TOLERANCE_MS_DEFAULT);
-                abortReason = toleranceDeadline.passed() ? "the steady state broke: " + problem : null;
+                abortReason = toleranceDeadline.passed() ? "the steady-state check failed: " + problem : null;
             }
         }
 
@@ -225,7 +225,7 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
             }
             faultInjected = true;
             LOG.warn(
-                    "experiment {} of {} injects a fault into this node for {} ms: {}",
+                    "Chaos experiment {}, started by {}, is injecting a fault into this node for {} ms: {}",
                     experiment.getNumber(),
                     experiment.getStartedBy(),
                     faultDeadline.remainingMs(),
@@ -242,8 +242,7 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
         }
 
         private void complete() {
-            // With no targets exempted, all members must be healthy again.
-            SteadyState.Finding finding = steadyState.check(List.of());
+            SteadyState.Finding finding = steadyState.checkAll();
             if (finding.problem() == null) {
                 recordEnd(
                         EndExperimentRequest.newBuilder()

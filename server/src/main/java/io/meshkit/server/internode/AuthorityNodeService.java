@@ -35,7 +35,7 @@ public final class AuthorityNodeService extends AuthorityNodeServiceGrpc.Authori
     public void fetchKey(FetchIssuingKeyRequest request, StreamObserver<IssuingKey> observer) {
         respond(observer, () -> {
             IssuingKey key = authorities.share(request.getKind());
-            LOG.info("shared the issuing key of kind {} with {}", request.getKind(), NodeGate.CALLER.get());
+            LOG.info("Shared the issuing key of kind {} with {}", request.getKind(), NodeGate.CALLER.get());
             return key;
         });
     }

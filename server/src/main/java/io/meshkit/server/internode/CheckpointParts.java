@@ -45,13 +45,10 @@ final class CheckpointParts implements Iterator<CheckpointPart>, AutoCloseable {
         } catch (StatusException e) {
             throw Errors.of(e);
         } catch (TimeoutException e) {
-            throw RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    "no data was received for " + partTimeoutMs / 1_000 + " s",
-                    "check the disk of the member that sends it");
+            throw InternodeErrors.checkpointStalled(partTimeoutMs);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "this node is shutting down", "");
+            throw InternodeErrors.shuttingDown();
         }
     }
 
@@ -67,6 +64,6 @@ final class CheckpointParts implements Iterator<CheckpointPart>, AutoCloseable {
 
     @Override
     public void close() {
-        call.cancel("the receiver needs no more of it", null);
+        call.cancel("the receiver has closed the checkpoint transfer", null);
     }
 }

@@ -75,7 +75,7 @@ final class CheckpointReceiver {
         try {
             while (parts.hasNext()) {
                 CheckpointPart part = parts.next();
-                check(!manifestReceived, "a part after the manifest");
+                check(!manifestReceived, "received unexpected data after the manifest");
                 switch (part.getPartCase()) {
                     case BEGIN -> beginFile(part.getBegin());
                     case DATA -> writeData(part.getData().asReadOnlyByteBuffer());
@@ -84,7 +84,7 @@ final class CheckpointReceiver {
                         verifyManifest(part.getManifest());
                         manifestReceived = true;
                     }
-                    case PART_NOT_SET -> throw new IOException("a part that this version does not know");
+                    case PART_NOT_SET -> throw new IOException("checkpoint: received a kind of message that this version does not support");
                 }
             }
         } finally {
@@ -97,9 +97,9 @@ final class CheckpointReceiver {
     }
 
     private void beginFile(CheckpointPart.FileBegin begin) throws IOException {
-        check(currentFile == null, "a file began inside another");
+        check(currentFile == null, "received a new file before the previous one was complete");
         Path path = directory.resolve(begin.getPath()).normalize();
-        check(path.startsWith(directory) && !path.equals(directory), "a path that leads outside: " + begin.getPath());
+        check(path.startsWith(directory) && !path.equals(directory), "received a path outside the checkpoint directory: " + begin.getPath());
         requireRoom(Math.max(begin.getSizeBytes(), begin.getRemainingBytes()));
         Files.createDirectories(Objects.requireNonNull(path.getParent()));
         FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -110,8 +110,8 @@ final class CheckpointReceiver {
         long freeBytes = directory.toFile().getUsableSpace();
         check(
                 freeBytes - bytes >= freeBytesMin,
-                "no room: " + freeBytes + " bytes are free, " + bytes + " are to come, and storage.free-bytes-min "
-                        + freeBytesMin + " must stay free: free space on the disk");
+                "not enough disk space: " + freeBytes + " bytes are free, " + bytes + " more must be received, and storage.free-bytes-min "
+                        + freeBytesMin + " must stay free");
     }
 
     private void writeData(ByteBuffer data) throws IOException {
@@ -138,17 +138,17 @@ final class CheckpointReceiver {
     }
 
     private void verifyManifest(CheckpointPart.Manifest expected) throws IOException {
-        check(currentFile == null, "the manifest came inside a file");
+        check(currentFile == null, "received the manifest before the last file was complete");
         boolean matchesManifest = expected.getFiles() == fileCount
                 && expected.getSizeBytes() == sizeBytes
                 && MessageDigest.isEqual(
                         manifestDigest.digest(), expected.getSha256().toByteArray());
-        check(matchesManifest, "the files received are not those of the manifest");
+        check(matchesManifest, "the files received do not match the manifest");
     }
 
     private OpenFile requireOpenFile() throws IOException {
         if (currentFile == null) {
-            throw new IOException("checkpoint: data outside a file");
+            throw new IOException("checkpoint: received file data without a file header");
         }
         return currentFile;
     }

@@ -72,10 +72,7 @@ final class CheckpointSender {
     void send(int receiverFeatureLevel, ServerCallStreamObserver<CheckpointPart> observer) {
         int level = replica.featureLevel();
         if (FeatureLevel.ofMember(receiverFeatureLevel) < level) {
-            observer.onError(Errors.toGrpc(RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the quorum has reached feature level " + level + ", which this member's version does not know",
-                    "start the member with the version of the others")));
+            observer.onError(Errors.toGrpc(InternodeErrors.receiverTooOld(level)));
             return;
         }
         Transfer transfer = new Transfer(observer);
@@ -86,8 +83,7 @@ final class CheckpointSender {
 
     private void run(Transfer transfer) {
         if (!transferPermit.tryAcquire()) {
-            transfer.observer.onError(Errors.toGrpc(RegistryException.of(
-                    ErrorCode.OVERLOADED, "another member is fetching a checkpoint", "try again in a while")));
+            transfer.observer.onError(Errors.toGrpc(InternodeErrors.senderBusy()));
             return;
         }
         try {
@@ -101,7 +97,7 @@ final class CheckpointSender {
             }
             transfer.observer.onCompleted();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("sending a checkpoint failed", e);
+            LOG.warn("Failed to send a checkpoint to another member", e);
             transfer.fail(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -151,7 +147,7 @@ final class CheckpointSender {
                             .setSizeBytes(sentBytes)
                             .setSha256(ByteString.copyFrom(manifestDigest.digest())))
                     .build());
-            LOG.info("sent a checkpoint of {} files, {} bytes", files.size(), sentBytes);
+            LOG.info("Sent a checkpoint of {} files, {} bytes", files.size(), sentBytes);
         }
 
         private void sendFile(String path, Path file, long remainingBytes) throws IOException, InterruptedException {
@@ -214,7 +210,7 @@ final class CheckpointSender {
             return registryException;
         }
         return CorruptionException.findIn(cause).isPresent()
-                ? RegistryException.of(ErrorCode.CORRUPTION, "the member's store is corrupted", "ask another member")
-                : RegistryException.of(ErrorCode.INTERNAL, "the checkpoint could not be sent", "see the log", cause);
+                ? InternodeErrors.senderCorrupted()
+                : InternodeErrors.checkpointNotSent(cause);
     }
 }

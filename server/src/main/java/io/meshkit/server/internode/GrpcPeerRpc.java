@@ -203,10 +203,7 @@ public final class GrpcPeerRpc
         return channels.call(leader, MemberNodeServiceGrpc.getFinishUpgradeMethod(), request, timeoutMs)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         isUnimplemented(failure)
-                                ? RegistryException.of(
-                                        ErrorCode.PRECONDITION_FAILED,
-                                        leader + " is the leader, and its version does not support feature levels",
-                                        "upgrade it first")
+                                ? InternodeErrors.leaderLacksFeatureLevels(leader)
                                 : failure));
     }
 

@@ -34,9 +34,7 @@ public record GrpcReportCalls(MemberChannels channels) implements ReportCalls {
         CompletableFuture<R> response = channels.call(leader, method, request, timeoutMs);
         return response.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                 UnaryCalls.isUnimplemented(failure)
-                        ? new RegistryException(Errors.precondition(
-                                "the leader, " + leader + ", runs a version that does not keep config reports",
-                                "upgrade all members"))
+                        ? InternodeErrors.leaderLacksConfigReports(leader)
                         : failure));
     }
 }

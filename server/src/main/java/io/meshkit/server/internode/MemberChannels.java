@@ -97,8 +97,7 @@ public final class MemberChannels implements AutoCloseable {
     ManagedChannel channelTo(NodeId member) {
         String address = directory
                 .nodeAddress(member)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.NO_LEADER, "the address of " + member + " is" + " unknown", "try again in a moment"));
+                .orElseThrow(() -> InternodeErrors.addressUnknown(member));
         Link link = links.compute(member, (node, existingLink) -> {
             if (existingLink != null && existingLink.address().equals(address)) {
                 return existingLink;
@@ -146,7 +145,7 @@ public final class MemberChannels implements AutoCloseable {
         try {
             checkAll();
         } catch (RuntimeException e) {
-            LOG.error("failed to check the connections to the other members", e);
+            LOG.error("Failed to check the connections to the other members; will retry", e);
         }
     }
 

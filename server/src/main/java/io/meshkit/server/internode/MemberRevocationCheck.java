@@ -35,8 +35,6 @@ import org.slf4j.LoggerFactory;
  * Results are cached until a member record or a revocation changes. Thread-safe.
  */
 public final class MemberRevocationCheck implements ApplyListener, RevocationCheck {
-    static final String FORMER_MEMBER_HINT =
-            "stop that node, and replace its directory with the one that omnirelay quorum recover wrote for it";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberRevocationCheck.class);
     private static final int CACHE_SIZE_MAX = 1_000;
@@ -166,7 +164,7 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
         }
         if (cache.put(certificate, new CachedStatus(certificateStatus, currentVersion)) == null
                 && certificateStatus == CertificateStatus.FORMER) {
-            LOG.warn("refusing {}, a member of the former quorum; {}", nodeName(certificate), FORMER_MEMBER_HINT);
+            LOG.warn("Refusing {}, a member of the former quorum from before the disaster recovery. {}", nodeName(certificate), InternodeErrors.FORMER_MEMBER_HINT);
         }
         return certificateStatus;
     }

@@ -79,7 +79,7 @@ final class NodeGate implements ServerInterceptor {
             // Use NO_LEADER, which tells the calling node's client that nothing was done and it may try another node.
             return Errors.refuse(
                     call,
-                    notMemberError(caller.map(NodeId::value).orElse("a node without a certificate that is valid now")));
+                    InternodeErrors.notMember(caller.map(NodeId::value).orElse("a node without a valid certificate")));
         }
         Context context = Context.current().withValues(CALLER, caller.get(), CERTIFICATE, certificate.get());
         return Contexts.interceptCall(
@@ -89,23 +89,12 @@ final class NodeGate implements ServerInterceptor {
                 next);
     }
 
-    private static RegistryException notMemberError(String caller) {
-        return RegistryException.of(
-                ErrorCode.NO_LEADER,
-                caller + " is no member of this quorum, or its certificate was revoked",
-                "add it: omnirelay quorum members add");
-    }
-
     /**
      * Returns the error for a member from before a disaster recovery. Only Greet gets FORBIDDEN, which the caller logs.
      * The errors of other RPCs may reach clients, so they must be retryable.
      */
     private static RegistryException formerMemberError(String method) {
-        return RegistryException.of(
-                method.equals(GREET_METHOD) ? ErrorCode.FORBIDDEN : ErrorCode.NO_LEADER,
-                "this node is a member of the former quorum: the quorum was recovered, and refuses the certificates"
-                        + " from before the recovery",
-                MemberRevocationCheck.FORMER_MEMBER_HINT);
+        return InternodeErrors.formerMember(method.equals(GREET_METHOD) ? ErrorCode.FORBIDDEN : ErrorCode.NO_LEADER);
     }
 
     /** Re-authorizes each part of a checkpoint, because a transfer takes minutes. */
@@ -122,7 +111,7 @@ final class NodeGate implements ServerInterceptor {
         @Override
         public void sendMessage(R part) {
             if (!isAllowed(caller, certificate, CHECKPOINT_METHOD)) {
-                throw notMemberError(caller.value());
+                throw InternodeErrors.notMember(caller.value());
             }
             super.sendMessage(part);
         }

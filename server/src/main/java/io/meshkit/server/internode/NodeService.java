@@ -105,21 +105,17 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         Deadline deadline = Deadline.ofCall(timeoutMs);
         if (Context.current().isCancelled() || deadline.passed()) {
             // The follower has abandoned the call and may have reported a failure to its client, so do not propose.
-            throw notLeaderError("the call had ended before it was read");
+            throw InternodeErrors.forwardedCallEnded(replica);
         }
         if (!replica.isLeader() || replica.currentTerm() != term) {
-            throw notLeaderError("this node does not lead in term " + term);
+            throw InternodeErrors.notLeaderInTerm(replica, term);
         }
         // This leader's disk has stalled, and the other members can serve without it.
         if (replica.diskStatus().refusesCalls()) {
-            throw notLeaderError(
-                    DiskReports.describe(replica.self(), replica.diskStatus().ownReport()));
+            throw InternodeErrors.leaderDiskStalled(replica);
         }
         if (!isForwardable(command)) {
-            throw RegistryException.of(
-                    ErrorCode.FORBIDDEN,
-                    "a member forwards only what clients have asked it for",
-                    "its software differs from this node's, or something poses as a member");
+            throw InternodeErrors.notForwardable();
         }
         return log.propose(command, deadline.remainingMs(), lingerMs);
     }
@@ -135,12 +131,6 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
                 || command.hasEndExperiment()
                 || command.hasRewindLogTime()
                 || command.hasNoteReload();
-    }
-
-    private RegistryException notLeaderError(String message) {
-        return new RegistryException(RegistryException.detail(ErrorCode.NO_LEADER, message, "ask the leader")
-                .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
-                .build());
     }
 
     @Override

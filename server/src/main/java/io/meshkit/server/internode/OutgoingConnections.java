@@ -73,7 +73,7 @@ final class OutgoingConnections {
         try {
             engine.closeInbound();
         } catch (SSLException e) {
-            LOG.debug("closed a connection that the remote side had not closed: {}", e.getMessage());
+            LOG.debug("Closed a connection that the remote side had not closed: {}", e.getMessage());
         }
     }
 }

@@ -70,10 +70,7 @@ final class UnaryCalls {
                 || !error.detail().getHint().isEmpty()) {
             return error.detail();
         }
-        return error.detail().toBuilder()
-                .setMessage("another member did not answer in time")
-                .setHint(Waits.RETRY_HINT)
-                .build();
+        return InternodeErrors.memberTimedOut(error.detail());
     }
 
     /** Sends the response that the handler returns, or the error that it throws. */

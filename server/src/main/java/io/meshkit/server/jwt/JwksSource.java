@@ -79,7 +79,7 @@ public final class JwksSource {
             try {
                 HttpResponse<byte[]> response = pendingResponse.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 if (response.statusCode() != 200) {
-                    throw new IOException(url + " answers " + response.statusCode());
+                    throw new IOException(url + " returned HTTP status " + response.statusCode());
                 }
                 return parse(response.body(), url.toString());
             } catch (ExecutionException e) {
@@ -112,7 +112,7 @@ public final class JwksSource {
             }
         }
         if (usableKeys.isEmpty()) {
-            throw new IOException(sourceName + " has no RSA key of " + RSA_BITS_MIN + " bits or EC key for signatures");
+            throw new IOException(sourceName + " has no RSA key of at least " + RSA_BITS_MIN + " bits or EC key for signatures");
         }
         return usableKeys;
     }

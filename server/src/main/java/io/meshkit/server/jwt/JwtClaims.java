@@ -42,33 +42,29 @@ final class JwtClaims {
     record ValidatedClaims(Caller caller, long notBeforeMs, long expiresAtMs) {
         void requireValidAt(long nowMs, long skewMs) throws RefusedException {
             if (nowMs >= expiresAtMs + skewMs) {
-                throw new RefusedException("the JWT has expired", "get a new token from the issuer");
+                throw JwtErrors.expired();
             }
             if (nowMs < notBeforeMs - skewMs) {
-                throw new RefusedException(
-                        "the JWT does not hold yet", "wait, or compare the clocks of the issuer and the registry");
+                throw JwtErrors.notYetValid();
             }
         }
     }
 
     ValidatedClaims validate(JWTClaimsSet claims) throws RefusedException {
         if (!rules.issuer().equals(claims.getIssuer())) {
-            throw new RefusedException("the JWT is of another issuer", "get a token from the issuer of this registry");
+            throw JwtErrors.wrongIssuer();
         }
         if (!claims.getAudience().contains(rules.audience())) {
-            throw new RefusedException(
-                    "the JWT is for another audience", "ask the issuer for a token whose aud names this registry");
+            throw JwtErrors.wrongAudience();
         }
         Date expiry = claims.getExpirationTime();
         if (expiry == null || expiry.getTime() <= 0) {
-            throw new RefusedException("the JWT never expires", "have the issuer set exp");
+            throw JwtErrors.noExpiry();
         }
         // The configured prefix keeps JWT principals and groups apart from those of other authentication methods.
         String principal = rules.prefix() + stringOrEmpty(claims.getClaim(rules.principalClaim()));
         if (principal.equals(rules.prefix()) || !AccessChecks.isPrincipal(principal)) {
-            throw new RefusedException(
-                    "the JWT's claim " + rules.principalClaim() + " names no principal",
-                    "it must be 1–" + (256 - rules.prefix().length()) + " of A–Z a–z 0–9 . _ @ : / + = -");
+            throw JwtErrors.invalidPrincipal(rules);
         }
         Credential credential = Credential.newBuilder()
                 .setMethod(METHOD)
@@ -99,9 +95,7 @@ final class JwtClaims {
                 .filter(AccessChecks::isGroup)
                 .forEach(groups::add);
         if (groups.size() > DomainLimits.GROUPS_MAX) {
-            throw new RefusedException(
-                    "the JWT names " + groups.size() + " groups, at most " + DomainLimits.GROUPS_MAX + " can count",
-                    "have the issuer send only those that concern this registry");
+            throw JwtErrors.tooManyGroups(groups.size());
         }
         return List.copyOf(groups);
     }
@@ -120,9 +114,7 @@ final class JwtClaims {
             widest = scope.getNumber() > widest.getNumber() ? scope : widest;
         }
         if (!registryScopes.isEmpty() && widest == Scope.SCOPE_UNSPECIFIED) {
-            throw new RefusedException(
-                    "the JWT claims only scopes that the registry does not have",
-                    "mesh.observe, mesh.read, mesh.operate or mesh.admin, or none that begins with mesh.");
+            throw JwtErrors.unknownScopes();
         }
         return widest;
     }

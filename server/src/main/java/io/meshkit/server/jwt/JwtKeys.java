@@ -156,7 +156,7 @@ public final class JwtKeys implements AutoCloseable {
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.warn(
-                    "failed to fetch the JWT issuer's keys; keeping {} cached keys: {}",
+                    "Failed to fetch the JWT issuer's keys; keeping {} cached keys: {}",
                     current().size(),
                     e.toString());
             return false;
@@ -182,7 +182,7 @@ public final class JwtKeys implements AutoCloseable {
         fetchedNanos = lastAttemptNanos;
         if (!fetchedKeys.equals(keys)) {
             keys = fetchedKeys;
-            LOG.info("the JWT issuer has {} keys", fetchedKeys.size());
+            LOG.info("Loaded {} keys of the JWT issuer", fetchedKeys.size());
         }
         successfulFetches.inc();
     }

@@ -63,16 +63,12 @@ public final class JwtProvider implements AuthenticationProvider {
         }
         JwtRules rules = rulesSupplier.get();
         if (text.length() > rules.tokenBytesMax()) {
-            throw new RefusedException(
-                    "the JWT has more than " + rules.tokenBytesMax() + " bytes",
-                    "have the issuer leave out claims, or raise authentication.jwt.token-bytes-max");
+            throw JwtErrors.tooLarge(rules);
         }
         List<JWK> currentKeys = keys.current();
         if (currentKeys.isEmpty()) {
             keys.requestFetch();
-            throw new RefusedException(
-                    "the keys of the JWT's issuer are not known",
-                    "try again in a few seconds; meshkit_jwt_keys and the node's log have details");
+            throw JwtErrors.keysUnavailable();
         }
         TokenCache tokenCache = currentCache(rules, currentKeys);
         ByteString hash = ByteString.copyFrom(Sha256.hash(text));
@@ -109,13 +105,11 @@ public final class JwtProvider implements AuthenticationProvider {
         JWSHeader header = jwt.getHeader();
         // Accept only the signature algorithms that the configuration allows.
         if (!rules.algorithms().contains(header.getAlgorithm())) {
-            throw new RefusedException(
-                    "the JWT's algorithm does not count here",
-                    "have the issuer sign with one of " + rules.algorithmNames());
+            throw JwtErrors.algorithmNotAllowed(rules);
         }
         if (header.getType() != null
                 && !TYPES.contains(header.getType().getType().toLowerCase(Locale.ROOT))) {
-            throw new RefusedException("the JWT is of a type that is no credential", "send an access token");
+            throw JwtErrors.wrongType();
         }
         JWKMatcher matcher = JWKMatcher.forJWSHeader(header);
         boolean hasMatchingKey = false;
@@ -129,11 +123,9 @@ public final class JwtProvider implements AuthenticationProvider {
         }
         if (!hasMatchingKey) {
             keys.requestFetch();
-            throw new RefusedException(
-                    "the JWT is signed by a key that is not among those of the issuer",
-                    "if the issuer has changed its keys a moment ago, try again in a few seconds");
+            throw JwtErrors.unknownKey();
         }
-        throw new RefusedException("the JWT's signature does not hold", "get a new token from the issuer");
+        throw JwtErrors.invalidSignature();
     }
 
     private static SignedJWT parseSigned(String text) throws RefusedException {
@@ -142,14 +134,12 @@ public final class JwtProvider implements AuthenticationProvider {
             jwt = JWTParser.parse(text);
         } catch (ParseException | RuntimeException e) {
             // Drop the library's exception, because its message may quote the token.
-            throw malformed();
+            throw JwtErrors.malformed();
         }
         if (jwt instanceof SignedJWT signed) {
             return signed;
         }
-        throw new RefusedException(
-                jwt instanceof EncryptedJWT ? "the JWT is encrypted" : "the JWT is not signed",
-                "send a JWT that its issuer has signed");
+        throw JwtErrors.notSigned(jwt);
     }
 
     private static JWTClaimsSet claimsOf(SignedJWT jwt) throws RefusedException {
@@ -157,16 +147,12 @@ public final class JwtProvider implements AuthenticationProvider {
         try {
             claims = jwt.getJWTClaimsSet();
         } catch (ParseException e) {
-            throw malformed();
+            throw JwtErrors.malformed();
         }
         if (claims == null) {
-            throw malformed();
+            throw JwtErrors.malformed();
         }
         return claims;
-    }
-
-    private static RefusedException malformed() {
-        return new RefusedException("the bearer token is no well-formed JWT", "send the issuer's token unchanged");
     }
 
     private boolean verifies(SignedJWT jwt, JWK key) {

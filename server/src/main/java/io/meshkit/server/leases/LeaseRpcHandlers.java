@@ -114,7 +114,7 @@ public final class LeaseRpcHandlers {
             try {
                 keepAlive(request, principal, Deadline.inMs(BACKGROUND_TIMEOUT_MS));
             } catch (RuntimeException e) {
-                LOG.debug("could not renew the leases {}", ids, e);
+                LOG.debug("Could not renew the leases {}", ids, e);
             }
         });
     }
@@ -179,10 +179,7 @@ public final class LeaseRpcHandlers {
     private Message releaseExpiryGuard(ReleaseExpiryGuardRequest request, Principal principal, Deadline deadline) {
         int max = DomainLimits.REASON_BYTES_MAX / 2;
         if (request.getReason().isBlank() || request.getReason().length() > max) {
-            throw invalid(
-                    "reason",
-                    "the reason is missing or longer than " + max,
-                    "give a reason for letting the peers" + " expire");
+            throw LeaseErrors.invalidReleaseReason(max);
         }
         ReleaseExpiryGuardRequest attributedRequest = ReleaseExpiryGuardRequest.newBuilder()
                 .setReason(request.getReason() + " (" + principal.name() + ")")
@@ -208,12 +205,11 @@ public final class LeaseRpcHandlers {
 
     private static void checkIds(List<Long> ids) {
         if (ids.isEmpty() || ids.size() > DomainLimits.LEASES_PER_CALL_MAX) {
-            throw invalid(
-                    "ids", ids.size() + " leases are named", "1–" + DomainLimits.LEASES_PER_CALL_MAX + " in one call");
+            throw LeaseErrors.invalidIdCount(ids.size());
         }
         for (long id : ids) {
             if (id <= 0) {
-                throw invalid("ids", "no lease id: " + id, "pass the ids that registering or campaigning returned");
+                throw LeaseErrors.invalidId(id);
             }
         }
     }

@@ -229,7 +229,7 @@ public final class Lessor implements ApplyListener {
             List<CompletableFuture<Boolean>> renewals;
             synchronized (this) {
                 if (loadedTerm != term || proposer.log().term() != term) {
-                    throw noLeader();
+                    throw LeaseErrors.notManagingLeases();
                 }
                 List<HeldLease> leases = trackedLeases.find(ids);
                 pendingProposals = HeldLeases.pendingProposals(leases);
@@ -241,7 +241,7 @@ public final class Lessor implements ApplyListener {
             }
             for (CompletableFuture<Boolean> renewal : renewals) {
                 if (!Waits.await(renewal, deadline)) {
-                    throw noLeader();
+                    throw LeaseErrors.notManagingLeases();
                 }
             }
             for (CompletableFuture<Boolean> proposal : pendingProposals) {
@@ -377,7 +377,7 @@ public final class Lessor implements ApplyListener {
                             .filter(row -> !endedWhileLoading.contains(row.getId()))
                             .forEach(row -> onLeaseWritten(row, guard::inherit));
                     loadedTerm = term;
-                    LOG.info("managing {} leases in term {}", trackedLeases.size(), term);
+                    LOG.info("Managing {} leases in term {}", trackedLeases.size(), term);
                 }
             }
         }
@@ -411,20 +411,15 @@ public final class Lessor implements ApplyListener {
                 // No lease may expire until a majority confirms this leader, so check them all again later.
                 trackedLeases.scheduleAll();
             }
-            LOG.debug("leadership is not confirmed: {}", e.getMessage());
+            LOG.debug("Leadership is not confirmed: {}", e.getMessage());
             return false;
         }
     }
 
     private synchronized long requireLoadedTerm() {
         if (loadedTerm == NO_TERM) {
-            throw noLeader();
+            throw LeaseErrors.notManagingLeases();
         }
         return loadedTerm;
-    }
-
-    private static RegistryException noLeader() {
-        return RegistryException.of(
-                ErrorCode.NO_LEADER, "this node does not hold the leases, or not yet", "ask the leader, or try again");
     }
 }

@@ -21,7 +21,7 @@ public final class CompositeServerHook implements ServerHook {
             try {
                 call.accept(hook);
             } catch (RuntimeException e) {
-                log().warn("a hook of the server failed", e);
+                log().warn("A server lifecycle hook failed; continuing with the other hooks", e);
             }
         }
     }

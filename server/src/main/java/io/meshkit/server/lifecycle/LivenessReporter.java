@@ -78,7 +78,7 @@ public final class LivenessReporter implements AutoCloseable {
                 hook.stuck(String.valueOf(e.getMessage()));
                 if (alive) {
                     alive = false;
-                    LOG.error("this node is stuck, and does not notify the service manager's watchdog", e);
+                    LOG.error("This node failed its liveness check and has stopped notifying the service manager's watchdog, which may restart it", e);
                 }
             }
             try {

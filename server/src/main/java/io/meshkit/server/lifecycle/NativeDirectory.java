@@ -41,7 +41,7 @@ public final class NativeDirectory {
                         ? "Check the free space in " + System.getProperty(PROPERTIES.getFirst(), tempDirectory())
                                 + ", and that this platform is supported."
                         : "None of " + candidates + " is writable and mounted without noexec.")
-                + " To name another directory, set OMNIRELAY_SERVER_JAVA_OPTS=-Djava.io.tmpdir=DIR";
+                + " To use another directory, set OMNIRELAY_SERVER_JAVA_OPTS=-Djava.io.tmpdir=DIR";
     }
 
     private static String tempDirectory() {

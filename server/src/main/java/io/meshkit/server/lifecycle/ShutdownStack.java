@@ -40,7 +40,7 @@ public final class ShutdownStack implements AutoCloseable {
                 if (e instanceof InterruptedException) {
                     Thread.currentThread().interrupt();
                 }
-                LOG.warn("closing the {} failed", component.name(), e);
+                LOG.warn("Failed to close the component '{}'; continuing the shutdown", component.name(), e);
             }
             long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             if (ms >= SLOW_CLOSE_MS) {
@@ -48,7 +48,7 @@ public final class ShutdownStack implements AutoCloseable {
             }
         }
         if (!slowComponents.isEmpty()) {
-            LOG.info("shutdown was slow: {}", String.join(", ", slowComponents));
+            LOG.info("Shutdown was slow: {}", String.join(", ", slowComponents));
         }
     }
 

@@ -64,7 +64,10 @@ public final class StartSequence {
             return result;
         } catch (IOException | IllegalArgumentException e) {
             // The arguments are the problem and the advice that are shown to the operator.
-            throw new StartupException(FileProblem.describe(e), "see the cause", e);
+            throw new StartupException(
+                FileProblem.describe(e),
+                "See the node's log for details.",
+                e);
         } finally {
             long nanos = nanoTime.getAsLong() - stepStartNanos;
             steps.add(new StepDuration(name, nanos));
@@ -95,7 +98,7 @@ public final class StartSequence {
         metrics.register(
                 "meshkit_start_step_seconds{step=\"readiness\"}", (Gauge<Number>) () -> readinessWaitNanos / 1e9);
         log().info(
-                        "started in {} ms: {}",
+                        "Started in {} ms: {}",
                         toMillis(nanoTime.getAsLong() - beganNanos),
                         steps.stream()
                                 .map(step -> step.name() + " " + toMillis(step.nanos()))
@@ -107,7 +110,7 @@ public final class StartSequence {
     /** Records that the node has become ready. May be called from any thread. */
     void ready() {
         readinessWaitNanos = nanoTime.getAsLong() - completedAtNanos;
-        log().info("ready {} ms after the start began", toMillis(nanoTime.getAsLong() - beganNanos));
+        log().info("Ready {} ms after startup began", toMillis(nanoTime.getAsLong() - beganNanos));
         hook.ready();
     }
 

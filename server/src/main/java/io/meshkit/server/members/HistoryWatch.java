@@ -46,7 +46,7 @@ public final class HistoryWatch {
         try {
             compareWithLeader();
         } catch (RegistryException e) {
-            LOG.debug("failed to compare this node's history with the leader's: {}", e.getMessage());
+            LOG.debug("Failed to compare this node's history with the leader's: {}", e.getMessage());
         }
         Thread.sleep(INTERVAL_MS);
     }
@@ -75,16 +75,16 @@ public final class HistoryWatch {
     }
 
     private void reportDivergence(NodeId leader, long firstDivergent, long localRevision) {
-        String message = "this node's history is not the leader's: revisions " + firstDivergent + " to " + localRevision
-                + " are different or missing there. The members that now lead lost changes that they had acknowledged";
+        String message = "this node's history has diverged from the leader's: revisions " + firstDivergent + " to " + localRevision
+                + " are different or missing on the leader, so the quorum has lost acknowledged changes";
         if (isMajorityWithout(leader, localRevision)) {
             fatalHandler.fatal(
                     message
                             + ". Keep a copy of this node's data directory if you need those changes, then empty it and"
                             + " start the node again: it then rejoins and copies the data from the other members",
-                    new IllegalStateException("two histories"));
+                    new IllegalStateException("the histories of this node and the leader have diverged"));
         } else {
-            LOG.error("{}. This node keeps running, because the other members have no majority without it", message);
+            LOG.error("Data loss detected: {}. This node keeps running, because the other members have no majority without it", message);
         }
     }
 

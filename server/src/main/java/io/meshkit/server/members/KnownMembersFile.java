@@ -47,7 +47,7 @@ final class KnownMembersFile {
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException | RegistryException | IllegalArgumentException e) {
-            LOG.warn("ignoring {}, which cannot be read: {}", file, e.getMessage());
+            LOG.warn("Ignoring the saved member list {}, which cannot be read: {}", file, e.getMessage());
             return List.of();
         }
     }
@@ -68,7 +68,7 @@ final class KnownMembersFile {
                     members.stream().map(KnownMembersFile::formatLine).collect(Collectors.joining("", HEADER, "")));
         } catch (IOException e) {
             LOG.warn(
-                    "failed to save the current members to {} ({}). Keep the members in this node's configuration up to"
+                    "Failed to save the current members to {} ({}). Keep the members in this node's configuration up to"
                             + " date, or it may not find the quorum after losing its data",
                     file,
                     e.toString());

@@ -86,7 +86,7 @@ public final class MemberChanges {
      */
     public CompletableFuture<Void> begin(ChangeMembersRequest request) {
         if (!replica.isLeader()) {
-            throw RegistryException.of(ErrorCode.NO_LEADER, "this node does not lead", "ask the leader");
+            throw MemberErrors.notLeader(replica.self());
         }
         return switch (request.getChangeCase()) {
             case ADD -> {
@@ -123,7 +123,7 @@ public final class MemberChanges {
                 });
             }
             case CHANGE_NOT_SET ->
-                throw invalid("change", "a change that this version does not know", "upgrade this node");
+                throw MemberErrors.unknownChange();
         };
     }
 
@@ -134,11 +134,7 @@ public final class MemberChanges {
         CompletableFuture<Void> completion = new CompletableFuture<>();
         synchronized (this) {
             if (changeInProgress != null && !changeInProgress.isDone()) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "a change of members is in progress: " + latestChange.getKind() + " " + latestChange.getNode()
-                                + ", " + latestChange.getPhase(),
-                        "wait for it to finish, or stop a node that cannot catch up; see: omnirelay quorum members list");
+                throw MemberErrors.changeInProgress(latestChange);
             }
             changeInProgress = completion;
             latestChange = QuorumChange.newBuilder()
@@ -159,7 +155,7 @@ public final class MemberChanges {
             completion.complete(null);
         } catch (RuntimeException e) {
             RegistryException error = Waits.asRegistryException(e);
-            LOG.warn("a change of members failed: {}", error.getMessage());
+            LOG.warn("The membership change failed: {}", error.getMessage());
             setPhase("failed", String.valueOf(error.getMessage()));
             completion.completeExceptionally(error);
         }
@@ -182,7 +178,7 @@ public final class MemberChanges {
         requireNewId(joiningMember.id());
         requireReachable(joiningMember);
         recordState(requester, joiningMember, State.JOINING);
-        LOG.info("{} is joining and catching up", joiningMember.id());
+        LOG.info("Node {} is joining and catching up", joiningMember.id());
         try {
             Waits.await(
                     replica.changeMembers(membership, membership.membersWith(joiningMember)),
@@ -195,7 +191,7 @@ public final class MemberChanges {
         }
         recordState(requester, joiningMember, State.MEMBER);
         issuerGuard.onMemberAdded(joiningMember.id());
-        LOG.info("{} is a member and votes", joiningMember.id());
+        LOG.info("Node {} is now a voting member", joiningMember.id());
     }
 
     /** Checks that the node responds, and that its version supports the quorum's feature level (enabled features). */
@@ -207,21 +203,12 @@ public final class MemberChanges {
             response =
                     Waits.await(calls.members(joiningMember.id(), PROBE_TIMEOUT_MS), Deadline.inMs(PROBE_TIMEOUT_MS));
         } catch (RegistryException e) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    joiningMember.id() + " does not answer at "
-                            + joiningMember.addresses().node(),
-                    "repeat this if it is still starting; otherwise start it with node.initial-state: join and a"
-                            + " certificate of this quorum's Raft CA that names it");
+            throw MemberErrors.unreachable(joiningMember);
         }
         int supportedLevel = FeatureLevel.ofMember(response.getFeatureLevelMax());
         int level = replica.featureLevel();
         if (supportedLevel < level) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    joiningMember.id() + " runs a version that knows feature level " + supportedLevel
-                            + ", and the quorum is at " + level,
-                    "start it with the version of the other members");
+            throw MemberErrors.versionTooOld(joiningMember.id(), supportedLevel, level);
         }
     }
 
@@ -235,16 +222,13 @@ public final class MemberChanges {
                             .setNode(joiningMember.id().value())
                             .build());
         } catch (RegistryException e) {
-            LOG.warn("failed to record that {} did not join: {}", joiningMember.id(), e.getMessage());
+            LOG.warn("Failed to record that {} did not join: {}", joiningMember.id(), e.getMessage());
         }
     }
 
     private static void requireSameAddress(Member existingMember, Member joiningMember) {
         if (!existingMember.address().equals(joiningMember.address())) {
-            throw RegistryException.of(
-                    ErrorCode.ALREADY_EXISTS,
-                    existingMember.id() + " is a member already, at " + existingMember.address(),
-                    "give the new node an id of its own");
+            throw MemberErrors.alreadyMember(existingMember);
         }
     }
 
@@ -252,16 +236,10 @@ public final class MemberChanges {
         Optional<QuorumMemberRecord> formerRecord =
                 memberRecords.find(id).filter(record -> record.getState() != State.JOINING);
         if (formerRecord.isPresent() && formerRecord.get().getState() == State.MEMBER) {
-            throw RegistryException.of(
-                    ErrorCode.ALREADY_EXISTS,
-                    id + " is already a member, and is being repaired",
-                    "start it, and it rejoins automatically; its log says what it is waiting for");
+            throw MemberErrors.beingRepaired(id);
         }
         if (formerRecord.isPresent()) {
-            throw RegistryException.of(
-                    ErrorCode.ALREADY_EXISTS,
-                    id + " was a member of the quorum before",
-                    "empty its data directory and give it an id that no member ever had");
+            throw MemberErrors.idUsedBefore(id);
         }
     }
 
@@ -279,7 +257,7 @@ public final class MemberChanges {
             removeFromConfiguration(requester, member, membership);
         }
         recordState(requester, member, State.REMOVED);
-        LOG.info("{} is no longer a member", leavingNode);
+        LOG.info("Node {} is no longer a member", leavingNode);
     }
 
     private boolean isRemoved(NodeId node) {
@@ -323,7 +301,7 @@ public final class MemberChanges {
         recordState(requester, member, State.MEMBER);
         Waits.await(
                 replica.changeMembers(membership, membership.membersWithout(member.id())), MemberRequests.NO_DEADLINE);
-        LOG.warn("{} has lost its data: it has no vote until it has copied the data again", member.id());
+        LOG.warn("Member {} has lost its data, and cannot vote until it has copied the data again", member.id());
     }
 
     void addAfterRejoin(Requester requester, Member member) {
@@ -335,19 +313,15 @@ public final class MemberChanges {
             Waits.await(replica.changeMembers(membership, membership.membersWith(member)), MemberRequests.NO_DEADLINE);
         }
         recordState(requester, member, State.MEMBER);
-        LOG.info("{} has rejoined with the other members' data, and votes", member.id());
+        LOG.info("Member {} has rejoined with the other members' data, and votes again", member.id());
     }
 
     private Member requireRemovable(NodeId leavingNode) {
         Roster roster = Roster.of(replica);
         Member member = roster.find(leavingNode)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.NOT_FOUND, leavingNode + " is no member", "one of " + roster.ids()));
+                .orElseThrow(() -> MemberErrors.notMember(leavingNode, roster));
         if (leavingNode.equals(replica.self())) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    leavingNode + " leads the quorum",
-                    "transfer leadership first: omnirelay quorum transfer-leadership");
+            throw MemberErrors.removingLeader(leavingNode);
         }
         if (member.role() == Member.Role.VOTER) {
             requireMajorityWithout(leavingNode, roster.permanentMembers());
@@ -373,11 +347,7 @@ public final class MemberChanges {
             }
         }
         if (remainingVoters.size() - unreachable.size() < remainingVoters.size() / 2 + 1) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "without " + leavingNode + " the quorum would have no majority: " + unreachable + " of "
-                            + remainingVoters + " do not answer or are being repaired",
-                    "start them, or remove those instead, one after the other");
+            throw MemberErrors.noMajorityWithout(leavingNode, unreachable, remainingVoters);
         }
     }
 
@@ -385,10 +355,7 @@ public final class MemberChanges {
     private Membership stableMembership() {
         Membership membership = replica.membership();
         if (membership.changing()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "a change of members that an earlier leader began is still in progress",
-                    "try again in a moment");
+            throw MemberErrors.changeNotCommitted();
         }
         return membership;
     }

@@ -88,7 +88,7 @@ public final class MemberRejoin implements AutoCloseable {
             if (dataLossReason.isPresent()) {
                 preconditions.requireOtherMembers(dataLossReason.get());
                 LOG.warn(
-                        "{} has lost its Raft state: {}. It will rejoin and copy the data from the other members as"
+                        "Member {} has lost its Raft state: {}. It will rejoin and copy the data from the other members as"
                                 + " soon as a majority of them is serving",
                         config.self(),
                         dataLossReason.get());
@@ -96,10 +96,7 @@ public final class MemberRejoin implements AutoCloseable {
                 LostData.reset(config, removalIndex);
             }
         } catch (IOException e) {
-            throw new StartupException(
-                    "the data directory cannot be used: " + FileProblem.describe(e),
-                    "check the disk and the directory's owner, and start the node again",
-                    e);
+            throw MemberErrors.dataDirectoryUnusable(e);
         }
     }
 
@@ -111,7 +108,7 @@ public final class MemberRejoin implements AutoCloseable {
         return announceNoData().stream()
                 .flatMap(reply -> reply.objection().stream())
                 .findFirst()
-                .map(objection -> "its data directory " + config.directory() + " is empty, but others know it");
+                .map(objection -> "its data directory " + config.directory() + " is empty, but the other members report that it has run before");
     }
 
     /**
@@ -164,7 +161,7 @@ public final class MemberRejoin implements AutoCloseable {
                     .findFirst()
                     .orElse(reason));
         } while (pause());
-        throw new StartupException("interrupted while waiting for the other members", "start it again");
+        throw MemberErrors.rejoinInterrupted();
     }
 
     /** Logs a new reason at once, and repeats an unchanged one at intervals. */
@@ -174,7 +171,7 @@ public final class MemberRejoin implements AutoCloseable {
         }
         long nowNanos = System.nanoTime();
         if (!reason.equals(loggedReason) || nowNanos - loggedNanos > TimeUnit.MILLISECONDS.toNanos(LOG_INTERVAL_MS)) {
-            LOG.warn("{} is still waiting to rejoin: {}", self.getNode(), reason);
+            LOG.warn("Member {} is still waiting to rejoin: {}", self.getNode(), reason);
             loggedReason = reason;
             loggedNanos = nowNanos;
         }
@@ -216,13 +213,7 @@ public final class MemberRejoin implements AutoCloseable {
                 }
             }
         }
-        String reason = failures.isEmpty()
-                ? "the other members answer, but have no leader"
-                : String.join(", and ", failures)
-                        + ". Start the members that are down, or check the network. If omnirelay"
-                        + " quorum status shows that they serve, check this node's certificate. If they have lost"
-                        + " their data too, see \"A lost majority\" in docs/operations/recovery.md";
-        throw RegistryException.of(ErrorCode.NO_LEADER, reason, "see: omnirelay quorum status");
+        throw failures.isEmpty() ? MemberErrors.othersHaveNoLeader() : MemberErrors.othersUnreachable(failures);
     }
 
     /** Called after the replica has started. If this member is rejoining, requests readmission until that succeeds. */

@@ -49,7 +49,7 @@ final class MemberRequests {
         try {
             return new NodeId(id);
         } catch (IllegalArgumentException e) {
-            throw invalid(field, "'" + id + "' is not a valid node id", "the id of a member");
+            throw MemberErrors.invalidNodeId(field, id);
         }
     }
 
@@ -61,10 +61,7 @@ final class MemberRequests {
                                     .node()
                                     .equals(joiningMember.addresses().node()));
             if (taken && !member.id().equals(joiningMember.id())) {
-                throw RegistryException.of(
-                        ErrorCode.ALREADY_EXISTS,
-                        "the address of " + joiningMember.id() + " is that of " + member.id(),
-                        "give the new node ports of its own, or remove " + member.id() + " first");
+                throw MemberErrors.addressInUse(joiningMember.id(), member.id());
             }
         }
     }

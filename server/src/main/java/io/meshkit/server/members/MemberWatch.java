@@ -87,15 +87,13 @@ public final class MemberWatch implements AutoCloseable {
                 requireNewcomer(self, response);
                 if (response.getMembersCount() > 0) {
                     directory.addReportedMembers(response.getMembersList());
-                    LOG.info("{} found the quorum: {} members", self, response.getMembersCount());
+                    LOG.info("Node {} found the quorum: {} members", self, response.getMembersCount());
                     return;
                 }
             }
             pause();
         }
-        throw new StartupException(
-                "no member of the quorum answers: asked " + directory.otherNodes(),
-                "name a running member in members, with a Raft certificate of its CA for this node");
+        throw MemberErrors.quorumUnreachable(directory.otherNodes());
     }
 
     static void requireNotRemoved(NodeId self, MembersResponse response) throws StartupException {
@@ -110,10 +108,7 @@ public final class MemberWatch implements AutoCloseable {
                 .anyMatch(listedMember -> listedMember.getNode().equals(self.value()));
         boolean isFormerMember = response.hasAsker() && response.getAsker().getState() != State.JOINING;
         if (isMember || isFormerMember) {
-            throw new StartupException(
-                    self + " is or was a member of the quorum, but its data directory is empty: it has lost its votes"
-                            + " and the log entries that it acknowledged",
-                    "restore the directory, or remove the member and join under an id that no member ever had");
+            throw MemberErrors.joiningWithUsedId(self);
         }
     }
 
@@ -143,8 +138,8 @@ public final class MemberWatch implements AutoCloseable {
             leaderlessRounds = leader.isPresent() && !notInMembership ? leaderlessRounds + 1 : 0;
             if (leaderlessRounds == LEADERLESS_ROUNDS_MAX) {
                 leaderWarning = "it receives nothing from " + leader.get()
-                        + ", which leads the other members: check the network between the two Raft ports";
-                LOG.warn("{}: {}", self, leaderWarning);
+                        + ", the leader of the other members; check the network between the two Raft ports";
+                LOG.warn("Member {} is cut off from the leader: {}", self, leaderWarning);
             }
             for (MembersResponse response : responses) {
                 if (response.hasAsker() && response.getAsker().getState() == State.REMOVED && !closed) {
@@ -169,7 +164,7 @@ public final class MemberWatch implements AutoCloseable {
             try {
                 responses.add(Waits.await(response, deadline));
             } catch (RegistryException e) {
-                LOG.debug("failed to get the member list from a member: {}", e.getMessage());
+                LOG.debug("Failed to get the member list from a member: {}", e.getMessage());
             }
         }
         return responses;

@@ -83,7 +83,7 @@ public final class MembershipHandler {
      */
     public ListQuorumMembersResponse listAsLeader() {
         if (!replica.isLeader()) {
-            throw RegistryException.of(ErrorCode.NO_LEADER, "this node does not lead", "ask the leader");
+            throw MemberErrors.notLeader(replica.self());
         }
         return list();
     }

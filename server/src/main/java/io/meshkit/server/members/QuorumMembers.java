@@ -47,7 +47,7 @@ public final class QuorumMembers {
      */
     static Member toMember(QuorumMember member) {
         if (!member.getNode().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw invalid("node", "'" + member.getNode() + "' is not a valid node id", "1–63 of A–Z a–z 0–9 . _ -");
+            throw MemberErrors.invalidNodeId("node", member.getNode());
         }
         Matcher raft = parseAddress("raftAddress", member.getRaftAddress());
         parseAddress("httpsAddress", member.getHttpsAddress());
@@ -77,7 +77,7 @@ public final class QuorumMembers {
         if (!matcher.matches()
                 || Integer.parseInt(matcher.group(2)) < 1
                 || Integer.parseInt(matcher.group(2)) > PORT_MAX) {
-            throw invalid(field, "'" + text + "' is not host:port", "for example registry-4.example:9442");
+            throw MemberErrors.invalidAddress(field, text);
         }
         return matcher;
     }

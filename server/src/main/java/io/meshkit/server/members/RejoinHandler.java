@@ -26,12 +26,12 @@ import java.util.concurrent.CompletableFuture;
  */
 record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords memberRecords) {
     private static final MutationOptions AUDIT_OPTIONS = MutationOptions.newBuilder()
-            .setReason("it has lost its data and comes back by itself")
+            .setReason("the member has lost its data and is rejoining automatically")
             .build();
 
     ReturnResponse rejoin(NodeId id, ReturnRequest request, Deadline deadline) {
         if (!replica.isLeader()) {
-            throw RegistryException.of(ErrorCode.NO_LEADER, "this node does not lead", "ask the leader");
+            throw MemberErrors.notLeader(replica.self());
         }
         requireNotRemoved(id);
         Membership membership = replica.membership();
@@ -42,10 +42,7 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
         if (existingMember.isPresent()
                 && request.getAbsentSince() > 0
                 && membership.logIndex() <= request.getAbsentSince()) {
-            throw RegistryException.of(
-                    ErrorCode.NO_LEADER,
-                    "this node lags behind the log index that" + " " + id + " was given",
-                    "ask the leader");
+            throw MemberErrors.staleLeader(replica.self(), id);
         }
         long absentSince = request.getAbsentSince();
         if (absentSince == 0) {
@@ -64,10 +61,7 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
                 .map(QuorumMemberRecord::getState)
                 .filter(state -> state == State.REMOVED || state == State.LEAVING)
                 .isPresent()) {
-            throw RegistryException.of(
-                    ErrorCode.FORBIDDEN,
-                    id + " was removed from the quorum",
-                    "add it under an id that no member ever had");
+            throw MemberErrors.removed(id);
         }
     }
 
@@ -76,8 +70,7 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
         long committedIndex = replica.status().committedIndex();
         Membership membership = replica.membership();
         if (membership.contains(id) || membership.changing() || membership.logIndex() > committedIndex) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED, "the members are being changed", "try again in a moment");
+            throw MemberErrors.changeNotCommitted();
         }
         return committedIndex;
     }

@@ -55,7 +55,7 @@ public final class Upgrades {
      */
     public FinalizeUpgradeResponse finalizeUpgrade(FinalizeRequest request, Deadline deadline) {
         if (!replica.isLeader()) {
-            throw RegistryException.of(ErrorCode.NO_LEADER, "this node does not lead", "ask the leader");
+            throw MemberErrors.notLeader(replica.self());
         }
         int currentLevel = replica.featureLevel();
         int targetLevel = currentLevel == FeatureLevel.NEWEST ? currentLevel : commonLevel(currentLevel);
@@ -89,18 +89,14 @@ public final class Upgrades {
                             + (response.getVersion().isEmpty()
                                     ? "an older version"
                                     : "version " + response.getVersion())
-                            + ", which knows no level above " + supportedLevel);
+                            + ", which supports only feature level " + supportedLevel);
                 }
             } catch (RegistryException e) {
                 problems.add(member.getKey() + " does not answer");
             }
         }
         if (!problems.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "not every member supports more than feature level " + currentLevel + ": "
-                            + String.join("; ", problems),
-                    "upgrade or start them, or remove them from the quorum; then try again");
+            throw MemberErrors.cannotFinalize(currentLevel, problems);
         }
         return highestCommonLevel;
     }

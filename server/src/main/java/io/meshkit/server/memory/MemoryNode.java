@@ -72,7 +72,7 @@ public final class MemoryNode implements AutoCloseable {
             return node;
         } catch (IOException | IllegalArgumentException e) {
             shutdownStack.close();
-            throw new StartupException(String.valueOf(e.getMessage()), "see the cause", e);
+            throw MemoryErrors.startFailed(e);
         } catch (ConfigException | StartupException | RuntimeException e) {
             shutdownStack.close();
             throw e;
@@ -118,13 +118,13 @@ public final class MemoryNode implements AutoCloseable {
         long start = System.nanoTime();
         while (!nodeServices.readiness().isReady()) {
             if (System.nanoTime() - start > READY_TIMEOUT_NANOS) {
-                throw new StartupException("the registry did not become ready", "see its log");
+                throw MemoryErrors.notReady();
             }
             try {
                 Thread.sleep(1);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new StartupException("interrupted", "start it again", e);
+                throw MemoryErrors.interrupted(e);
             }
         }
     }

@@ -65,8 +65,7 @@ final class NoMemberClients
     }
 
     private static <T> CompletableFuture<T> unreachable(NodeId member) {
-        return CompletableFuture.failedFuture(RegistryException.of(
-                ErrorCode.NO_LEADER, member + " cannot be reached: this node is alone", "ask this node"));
+        return CompletableFuture.failedFuture(MemoryErrors.noOtherMembers(member));
     }
 
     @Override

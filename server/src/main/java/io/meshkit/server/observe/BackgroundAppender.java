@@ -72,7 +72,7 @@ final class BackgroundAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
         event.setLoggerName(BackgroundAppender.class.getName());
         event.setLevel(Level.WARN);
         event.setMDCPropertyMap(Map.of());
-        event.setMessage(count + " lines were dropped, because the log could not be written in time");
+        event.setMessage("Dropped " + count + " log lines, because the log could not be written in time");
         return event;
     }
 
@@ -110,7 +110,7 @@ final class BackgroundAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
         CountDownLatch stopped = submit(target::stop);
         writer.shutdown();
         if (!await(stopped, STOP_WAIT_MS)) {
-            addWarn("the last lines of the log could not be written");
+            addWarn("The last lines of the log could not be written");
         }
     }
 }

@@ -27,7 +27,7 @@ final class ConsoleOutput extends ConsoleAppender<ILoggingEvent> {
             try {
                 file.get().rotateIfFull();
             } catch (IOException e) {
-                addWarn("failed to truncate the console log file", e);
+                addWarn("Failed to truncate the console log file", e);
             }
         }
     }

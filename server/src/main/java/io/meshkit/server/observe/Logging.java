@@ -47,7 +47,7 @@ public final class Logging {
         JulBridge.install();
         // The JVM's own handler would print the exception to the console without its redaction.
         Thread.setDefaultUncaughtExceptionHandler(
-                (thread, failure) -> root.error("thread {} has ended with an exception", thread.getName(), failure));
+                (thread, failure) -> root.error("Thread {} terminated with an uncaught exception", thread.getName(), failure));
         level(config.level());
     }
 

@@ -80,7 +80,7 @@ public final class PrometheusText {
      */
     static String formerNameHelp(@Nullable String successor) {
         return successor == null
-                ? "A number of the Raft library that has no new name."
+                ? "Apache Ratis metric without a meshkit_ equivalent; exported while metrics.former-names is true."
                 : "Former name of " + successor + ".";
     }
 
@@ -109,7 +109,7 @@ public final class PrometheusText {
             }
             case Counting counting ->
                 writeSample(name, series.labels(), convertUnit.applyAsDouble(counting.getCount()));
-            default -> throw new IllegalArgumentException(name + " is of a kind that is not used here");
+            default -> throw new IllegalArgumentException(name + " has an unsupported metric type");
         }
     }
 

@@ -19,16 +19,16 @@ final class RaftFamilies {
     private RaftFamilies() {}
 
     static final List<MetricFamily> ALL = List.of(
-            gauge("meshkit_raft_role", "1 for the node's current role, 0 for the others.")
+            gauge("meshkit_raft_role", "1 for the node's current Raft role, 0 for the other roles.")
                     .withLabels("role"),
-            gauge("meshkit_raft_leader_known", "1 if the node knows a leader."),
+            gauge("meshkit_raft_leader_known", "1 if the node knows the current Raft leader, otherwise 0."),
             gauge(
                     "meshkit_members_without_vote",
                     "The number of members that are joining, being repaired, or not completely removed."),
             gauge("meshkit_raft_term", "The Raft term; grows with every election, and survives restarts."),
-            gauge("meshkit_raft_log_end_index", "Index of the last entry in the node's log."),
-            gauge("meshkit_raft_committed_index", "Index of the last entry that the node knows to be committed."),
-            gauge("meshkit_raft_applied_index", "Index of the last entry that the node has applied."),
+            gauge("meshkit_raft_log_end_index", "Index of the last entry in the node's Raft log."),
+            gauge("meshkit_raft_committed_index", "Index of the last Raft log entry that the node knows to be committed."),
+            gauge("meshkit_raft_applied_index", "Index of the last Raft log entry that the node has applied."),
             gauge("meshkit_raft_snapshot_index", "Index of the last entry in the node's newest snapshot."),
             gauge("meshkit_raft_election_timeout_seconds", "Minimum election timeout."),
             gauge(
@@ -43,7 +43,7 @@ final class RaftFamilies {
                             "meshkit_raft_handovers_total",
                             "Times that the node has tried to give up the leadership for lack of progress.")
                     .fromRatis("replica.handovers"),
-            gauge("meshkit_raft_links", "Followers that the leader reaches by a link; the others it reaches by gRPC.")
+            gauge("meshkit_raft_links", "Followers that the leader replicates to over a direct link (raft.links) instead of gRPC.")
                     .fromRatis("replica.links"),
             gauge("meshkit_raft_entries_in_flight_limit", "Log entries that the leader may replicate at the same time.")
                     .fromRatis("replica.entries_in_flight_limit"),
@@ -54,8 +54,7 @@ final class RaftFamilies {
                             "Rounds in which the node has confirmed its leadership for reads.")
                     .fromRatis("replica.read_rounds"),
             counter(
-                            "meshkit_follower_read_rounds_total",
-                            "Rounds in which the node has asked the leader for a read index.")
+                            "meshkit_follower_read_rounds_total", "Read index requests that the node has sent to the leader.")
                     .withFormerName("meshkit_follower_read_rounds", Type.GAUGE, rounds -> rounds),
             counter("meshkit_raft_elections_total", "Elections that the node has started.")
                     .fromRatis("leader_election.electionCount"),
@@ -63,23 +62,22 @@ final class RaftFamilies {
                     .fromRatis("leader_election.timeoutCount"),
             counter("meshkit_raft_leadership_transfers_total", "Times that the node has transferred leadership.")
                     .fromRatis("leader_election.transferLeadershipCount"),
-            summary("meshkit_raft_election_duration_seconds", "How long the elections of the node took.")
+            summary("meshkit_raft_election_duration_seconds", "Duration of the Raft elections that the node has started.")
                     .fromRatis("leader_election.electionTime"),
             summary(
-                            "meshkit_raft_log_sync_duration_seconds",
-                            "How long the disk took to make entries of the log durable.")
+                            "meshkit_raft_log_sync_duration_seconds", "Latency of fsync calls on the Raft log.")
                     .fromRatis("log_worker.syncTime"),
             summary("meshkit_raft_log_append_duration_seconds", "Time from appending a log entry until it is durable.")
                     .fromRatis("log_worker.appendEntryLatency"),
             counter("meshkit_raft_log_entries_total", "Entries that the node has appended to its log.")
                     .fromRatis("log_worker.appendEntryCount"),
-            gauge("meshkit_raft_log_queued", "Tasks queued for the log's writer thread.")
+            gauge("meshkit_raft_log_queued", "Tasks queued for the Raft log's writer thread.")
                     .fromRatis("log_worker.dataQueueSize"),
-            gauge("meshkit_raft_log_closed_bytes", "Size of the closed log segments.")
+            gauge("meshkit_raft_log_closed_bytes", "Size of the closed Raft log segments.")
                     .fromRatis("log_worker.closedSegmentsSizeInBytes"),
-            gauge("meshkit_raft_log_open_bytes", "Size of the log file that is being written.")
+            gauge("meshkit_raft_log_open_bytes", "Size of the Raft log segment that is being written.")
                     .fromRatis("log_worker.openSegmentSizeInBytes"),
-            summary("meshkit_raft_snapshot_duration_seconds", "How long the node's snapshots took.")
+            summary("meshkit_raft_snapshot_duration_seconds", "Time taken to create Raft snapshots.")
                     .fromRatis("state_machine.takeSnapshot"),
             gauge("meshkit_raft_follower_match_index", "Index of the last entry that a follower has (leader only).")
                     .withLabels("follower")

@@ -150,7 +150,7 @@ final class RateLimitingAppender extends UnsynchronizedAppenderBase<ILoggingEven
             summary.setLevel(lastDropped.getLevel());
             summary.setMDCPropertyMap(Map.of());
             summary.setKeyValuePairs(lastDropped.getKeyValuePairs());
-            summary.setMessage(window.droppedLines + " similar lines were left out within a minute; the last was: "
+            summary.setMessage("Suppressed " + window.droppedLines + " similar lines within a minute; the last was: "
                     + lastDropped.getFormattedMessage());
             write(summary);
         }

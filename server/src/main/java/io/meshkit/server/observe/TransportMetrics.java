@@ -67,7 +67,7 @@ public final class TransportMetrics implements TransportEvents {
         long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
         if (lastLoggedSecond.getAndSet(second) != second) {
             // Log at most one refusal per second, so that a flood cannot fill the disk. The counter includes all.
-            LOG.warn("refused a connection from {}: {}: {}", remote, reason.label(), detail);
+            LOG.warn("Refused a connection from {}: {}: {}", remote, reason.label(), detail);
         }
     }
 

@@ -35,9 +35,7 @@ public final class HostPolicy {
                 evaluate(config.transportPolicy().document(), config.http3().enabled(), now);
         List<Finding> violations = result.evaluation().violations();
         if (!violations.isEmpty()) {
-            throw new ConfigException(violations.stream()
-                    .map(violation -> "transport-policy: " + violation)
-                    .toList());
+            throw PolicyErrors.invalidHostPolicy(violations);
         }
         return result;
     }

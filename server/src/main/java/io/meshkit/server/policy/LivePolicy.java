@@ -123,7 +123,7 @@ public final class LivePolicy implements ApplyListener {
         try {
             executor.execute(this::reload);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the node is stopping; its transport policy is not updated");
+            LOG.debug("The node is stopping; its transport policy is not updated");
         }
     }
 
@@ -133,7 +133,7 @@ public final class LivePolicy implements ApplyListener {
         try (StoreSnapshot snapshot = replica.snapshot()) {
             document = ConfigKind.CONFIG.get(snapshot, ConfigKind.CONFIG.ref(PolicyRule.DOCUMENT));
         } catch (RuntimeException e) {
-            LOG.warn("failed to read the transport policy document; keeping the current policy", e);
+            LOG.warn("Failed to read the transport policy document; keeping the current policy", e);
             return List.of();
         }
         if (document == null) {
@@ -164,7 +164,7 @@ public final class LivePolicy implements ApplyListener {
                 .forEach(violations::add);
         if (!violations.isEmpty()) {
             LOG.error(
-                    "config document {} conflicts with the settings of this node and is ignored; it violates {}",
+                    "Config document {} conflicts with the settings of this node and is ignored; it violates the rules {}",
                     PolicyRule.DOCUMENT,
                     violations.stream().map(Finding::rule).toList());
             metrics.recordIgnoredDocument();
@@ -175,7 +175,7 @@ public final class LivePolicy implements ApplyListener {
         gate.policy(result.policy());
         metrics.recordEvaluation(result.evaluation());
         if (!documentState.equals(next)) {
-            LOG.info("config document {}: {}", PolicyRule.DOCUMENT, next);
+            LOG.info("The state of config document {} is now: {}", PolicyRule.DOCUMENT, next);
         }
         documentState = next;
         return List.of();

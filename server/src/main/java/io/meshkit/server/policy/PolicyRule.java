@@ -25,8 +25,6 @@ public final class PolicyRule implements DocumentRules {
     /** The name of the config document. */
     public static final String DOCUMENT = ConfigKind.TRANSPORT_POLICY;
 
-    private static final int LISTED_VIOLATIONS_MAX = 8;
-
     @Override
     public Optional<ErrorDetail> check(String name, Struct document, long timeMs) {
         if (!name.equals(DOCUMENT)) {
@@ -40,17 +38,6 @@ public final class PolicyRule implements DocumentRules {
         if (violations.isEmpty()) {
             return Optional.empty();
         }
-        String violationText = violations.stream()
-                .limit(LISTED_VIOLATIONS_MAX)
-                .map(Finding::toString)
-                .collect(Collectors.joining(" | "));
-        return Optional.of(RegistryException.detail(
-                        ErrorCode.INVALID_REQUEST,
-                        "the transport policy would have " + violations.size()
-                                + (violations.size() == 1 ? " violation: " : " violations: ") + violationText
-                                + (violations.size() > LISTED_VIOLATIONS_MAX ? " | …" : ""),
-                        "see docs/reference/transport.md for the rules")
-                .setField("patch")
-                .build());
+        return Optional.of(PolicyErrors.invalidDocument(violations));
     }
 }

@@ -137,10 +137,7 @@ public record TransportReports(
     @Override
     public ListDowngradeEventsResponse events(ListDowngradeEventsRequest request) {
         if (request.getAfter() < 0 || request.getLimit() < 0 || request.getLimit() > DowngradeLog.EVENTS_MAX) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "after must be ≥ 0 and limit within 0 and " + DowngradeLog.EVENTS_MAX,
-                    "leave them out for the first 100 events");
+            throw PolicyErrors.invalidEventRange(request);
         }
         ListDowngradeEventsResponse.Builder response =
                 ListDowngradeEventsResponse.newBuilder().setNode(node).setLastId(request.getAfter());

@@ -66,7 +66,7 @@ public record NodeProbes(
     /** Validates the probe configuration without a running node. */
     public static void check(ServerConfig.Probes config) throws ConfigException {
         plan(config, () -> {
-            throw new IllegalStateException("no node runs");
+            throw new IllegalStateException("the probe cannot run without a running node");
         });
     }
 
@@ -83,8 +83,7 @@ public record NodeProbes(
                     .create(Stream.concat(builtInSpecs.values().stream(), fileSpecs.stream())
                             .toList());
         } catch (IOException | YAMLException | RegistryException | IllegalArgumentException e) {
-            throw new ConfigException(List.of("probes.file " + config.file() + ": "
-                    + (e instanceof IOException ? "cannot be read" : e.getMessage())));
+            throw NodeProbeErrors.invalidFile(config, e);
         }
     }
 
@@ -105,7 +104,7 @@ public record NodeProbes(
             // Read all scalars as strings, which protobuf's JSON parser also accepts for numbers.
             tree = YamlReader.readValues(TextFiles.read(file), false);
         } catch (ExceededException e) {
-            throw new IllegalArgumentException("the file exceeds a limit of the format yaml: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the file exceeds a limit of the YAML parser: " + e.getMessage(), e);
         }
         ProbeFile.Builder probeFile = ProbeFile.newBuilder();
         ProtoJson.parse(JsonWriter.compact(tree).getBytes(StandardCharsets.UTF_8), probeFile);
@@ -152,7 +151,7 @@ public record NodeProbes(
             if (!replica.isLeader()
                     || (RegionStates.followsAnotherRegion(region)
                             && ConfigKind.CONFIG.isReplicated(region.getScope(), Canary.NAME))) {
-                return Probe.Outcome.of(true, "another node writes it");
+                return Probe.Outcome.of(true, "skipped, because the canary is written by the leader");
             }
         }
         Command write = Commands.wrapAsSystem(WriteCanaryRequest.getDefaultInstance(), "meshkit:canary");

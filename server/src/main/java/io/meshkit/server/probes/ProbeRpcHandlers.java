@@ -62,9 +62,9 @@ public record ProbeRpcHandlers(ProbeScheduler scheduler) {
             if (result.getChanged()) {
                 LOG.atLevel(result.getOk() ? Level.INFO : Level.WARN)
                         .log(
-                                "probe {} {}: {}",
+                                "Probe {} {}: {}",
                                 result.getProbe(),
-                                result.getOk() ? "is healthy again" : "fails",
+                                result.getOk() ? "is healthy again" : "is failing",
                                 result.getMessage());
             }
         });

@@ -49,7 +49,7 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
     @Override
     public void close() {
         subscribers.forEach(subscriber -> subscriber.fail(
-                RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "watch again later")));
+                NodeProbeErrors.shuttingDown()));
     }
 
     private final class Subscriber {
@@ -80,10 +80,7 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
                 if (revalidation.check()
                         && !new Principal(access.grants(principal.caller()))
                                 .holds(Scope.SCOPE_READ, access.clock().millis())) {
-                    throw RegistryException.of(
-                            ErrorCode.FORBIDDEN,
-                            principal.name() + " may not use WatchProbes",
-                            "it needs mesh.read, not narrowed");
+                    throw NodeProbeErrors.watchForbidden(principal.name());
                 }
                 while (subscribers.contains(this) && call.isReady() && !unsentResults.isEmpty()) {
                     call.onNext(unsentResults.pollFirstEntry().getValue());

@@ -129,11 +129,11 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (RegistryException e) {
-                LOG.debug("failed to run the next rebalancing step; will retry: {}", e.getMessage());
+                LOG.debug("Failed to run the next rebalancing step; will retry: {}", e.getMessage());
                 wasLeader = false;
                 waitMs = RETRY_MS;
             } catch (RuntimeException e) {
-                LOG.error("rebalancing failed; will retry", e);
+                LOG.error("Rebalancing failed; will retry", e);
                 wasLeader = false;
                 waitMs = RETRY_MS;
             }
@@ -223,7 +223,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
         } catch (RegistryException e) {
             // The lack of memory concerns only this namespace, so the round continues.
             if (e.code() == ErrorCode.OVERLOADED) {
-                LOG.warn("failed to rebalance namespace {}; will retry: {}", namespace, e.getMessage());
+                LOG.warn("Failed to rebalance namespace {}; will retry: {}", namespace, e.getMessage());
                 namespaces.put(namespace, new NamespaceState(previousState.unevenSinceMs(), nowMs + RETRY_MS));
                 return List.of();
             }
@@ -232,7 +232,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
             }
             next = new Rebalancing.NextAction(List.of(), RebalanceStatuses.tooLarge(namespace, e), 0, Long.MAX_VALUE);
             LOG.warn(
-                    "cannot rebalance namespace {}: {}",
+                    "Cannot rebalance namespace {}: {}",
                     namespace,
                     next.status().getDetail());
         }

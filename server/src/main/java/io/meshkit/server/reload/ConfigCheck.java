@@ -32,7 +32,7 @@ public final class ConfigCheck {
         FileChecks files = FileChecks.of(config, now);
         List<String> problems = new ArrayList<>(files.problems());
         List<String> notices = new ArrayList<>(files.notices());
-        HandshakeChecks handshakes = HandshakeChecks.of(config, now, problems);
+        HandshakeChecks handshakes = HandshakeChecks.of(config, now, files.unusableTlsSettings());
         problems.addAll(handshakes.problems());
         notices.addAll(handshakes.notices());
         checkPorts(config, problems, notices);
@@ -43,6 +43,7 @@ public final class ConfigCheck {
             problems.addAll(0, changedAddresses);
             throw new ConfigException(problems);
         }
+        // Released versions of omnirelay doctor parse this output, so its wording must not change.
         out.println("The configuration can be used.");
         validatedConfig.values().warnings().forEach(warning -> out.println("  warning: " + warning));
         changedAddresses.forEach(warning -> out.println("  warning: " + warning));
@@ -76,14 +77,14 @@ public final class ConfigCheck {
         checkPort("listen.node-port", listen.host(), listen.nodePort(), notices);
         if (config.http3().enabled() && !isFreeForUdp(listen.host(), listen.httpsPort())) {
             notices.add("listen.https-port: UDP port " + listen.httpsPort()
-                    + " is in use. If this node does not run now, it will start without HTTP/3");
+                    + " is in use. Unless this node itself is using it, the node will start without HTTP/3");
         }
     }
 
     private static void checkPort(String setting, String host, int port, List<String> notices) {
         if (!isFree(host, port)) {
             notices.add(setting + ": " + port
-                    + " is in use. If this node does not run now, stop what uses it or choose another port");
+                    + " is in use. Unless this node itself is using it, stop the other process or choose another port");
         }
     }
 

@@ -1,4 +1,6 @@
 package io.meshkit.server.reload;
+import java.util.Set;
+import java.util.HashSet;
 
 import io.meshkit.server.access.AccessFile;
 import io.meshkit.server.bootstrap.Issuer;
@@ -28,8 +30,9 @@ import java.util.Objects;
  *
  * @param problems findings that would prevent the node from starting
  * @param notices findings with which it would start, but with warnings or reduced function
+ * @param unusableTlsSettings the groups of settings, such as {@code tls.raft}, whose files cannot be loaded
  */
-record FileChecks(List<String> problems, List<String> notices) {
+record FileChecks(List<String> problems, List<String> notices, Set<String> unusableTlsSettings) {
 
     /** Tries to use the certificates, and throws if they are unusable. */
     @FunctionalInterface
@@ -38,7 +41,7 @@ record FileChecks(List<String> problems, List<String> notices) {
     }
 
     static FileChecks of(ServerConfig config, Instant now) {
-        FileChecks checks = new FileChecks(new ArrayList<>(), new ArrayList<>());
+        FileChecks checks = new FileChecks(new ArrayList<>(), new ArrayList<>(), new HashSet<>());
         ServerConfig.ClientTlsRules rules = config.clientTlsRules();
         // The boolean says whether the certificate must chain to one of the node's own trusted CAs, as between members.
         checks.checkCertificates("tls.client", config.clientTlsFiles(), false, now, tls -> {
@@ -54,6 +57,11 @@ record FileChecks(List<String> problems, List<String> notices) {
         try {
             // Load the certificates for replication between regions, only to validate them.
             LinkIdentity unused = LinkIdentity.load(config);
+} catch (ConfigException e) {
+checks.problems.addAll(e.problems());
+checks.unusableTlsSettings.add("replication");
+}
+try {
             NodeProbes.check(config.probes());
         } catch (ConfigException e) {
             checks.problems.addAll(e.problems());
@@ -79,6 +87,7 @@ record FileChecks(List<String> problems, List<String> notices) {
                     .forEach(problem -> notices.add(setting + ": " + problem));
         } catch (IOException | IllegalArgumentException e) {
             problems.add(setting + ": " + FileProblem.describe(e));
+unusableTlsSettings.add(setting);
         }
     }
 
@@ -87,7 +96,7 @@ record FileChecks(List<String> problems, List<String> notices) {
             if (!AccessFile.load(config.accessFile()).hasAdmin()
                     && config.initialState() == ServerConfig.InitialState.NEW) {
                 notices.add("access.file: " + config.accessFile()
-                        + " names no administrator: a new registry cannot be used by anybody until it does");
+                        + " lists no administrator; add a principal with the scope mesh.admin, or a new registry will be unusable");
             }
         } catch (ConfigException e) {
             problems.addAll(e.problems());

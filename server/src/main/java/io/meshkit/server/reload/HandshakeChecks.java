@@ -1,4 +1,5 @@
 package io.meshkit.server.reload;
+import java.util.Set;
 
 import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
@@ -43,35 +44,35 @@ record HandshakeChecks(List<String> problems, List<String> notices) {
     /**
      * Runs the checks.
      *
-     * @param knownProblems the problems that {@link FileChecks} has found; their settings are skipped
+     * @param unusableTlsSettings the settings that {@link FileChecks} has rejected, which are skipped
      */
-    static HandshakeChecks of(ServerConfig config, Instant now, List<String> knownProblems) {
+    static HandshakeChecks of(ServerConfig config, Instant now, Set<String> unusableTlsSettings) {
         HandshakeChecks checks = new HandshakeChecks(new ArrayList<>(), new ArrayList<>());
         TlsFiles clientFiles = config.clientTlsFiles();
         checks.runCheck(
                 "tls.client",
-                knownProblems,
+                unusableTlsSettings,
                 () -> checks.checkClientPorts(config, clientFiles.certificate(), clientFiles.key(), now));
         for (TlsFiles.Named named : clientFiles.named()) {
             checks.runCheck(
                     "tls.client",
-                    knownProblems,
+                    unusableTlsSettings,
                     () -> checks.checkClientPorts(config, named.certificate(), named.key(), now));
         }
-        checks.runCheck("tls.raft", knownProblems, () -> checks.checkMemberPorts(config, now));
+        checks.runCheck("tls.raft", unusableTlsSettings, () -> checks.checkMemberPorts(config, now));
         ServerConfig.Tls replicationTls = config.replication();
         if (replicationTls != null) {
             checks.runCheck(
                     "replication",
-                    knownProblems,
+                    unusableTlsSettings,
                     () -> PemTexts.readValidated(
                             replicationTls.certificate(), replicationTls.key(), replicationTls.ca()));
         }
         return checks;
     }
 
-    private void runCheck(String setting, List<String> knownProblems, Check check) {
-        if (knownProblems.stream().anyMatch(problem -> problem.startsWith(setting + ": "))) {
+    private void runCheck(String setting, Set<String> unusableTlsSettings, Check check) {
+        if (unusableTlsSettings.contains(setting)) {
             return;
         }
         try {
@@ -149,6 +150,7 @@ record HandshakeChecks(List<String> problems, List<String> notices) {
             chain(tlsMaterial).getFirst().checkValidity(Date.from(now));
             return true;
         } catch (CertificateException e) {
+            // Released versions of omnirelay doctor match this text, so it must not change.
             notices.add(setting + ": no TLS handshake was tried, because the certificate is not valid now");
             return false;
         }

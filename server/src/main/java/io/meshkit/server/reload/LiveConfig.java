@@ -144,7 +144,7 @@ public final class LiveConfig implements Supplier<ServerConfig> {
         try {
             component.apply(current);
         } catch (RuntimeException e) {
-            LOG.error("failed to restore the previous settings of {}: restart this node", component.name(), e);
+            LOG.error("Failed to restore the previous settings of {}: restart this node", component.name(), e);
         }
     }
 }

@@ -58,7 +58,7 @@ record ReloadRecorder(String node, DenialRecorder.CommandSubmitter commandSubmit
                 failureReason = e.getMessage();
             }
         }
-        LOG.warn("failed to record the settings reload in the audit history: {}", failureReason);
+        LOG.warn("Failed to record the settings reload in the audit history: {}", failureReason);
     }
 
     private static String truncate(String text) {

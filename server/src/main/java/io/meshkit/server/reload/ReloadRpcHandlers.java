@@ -49,10 +49,9 @@ public final class ReloadRpcHandlers {
         Reload reload = reloader.reload(principalName);
         if (reload.refused()) {
             throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the settings of " + node + " were not reloaded, the former ones stay in use: "
-                            + String.join("; ", reload.problems()),
-                    "fix the file and try again; server run --check reports any other startup problems");
+                ErrorCode.PRECONDITION_FAILED,
+                "the settings of " + node + " were not reloaded, and the previous ones stay in use: " + String.join("; ", reload.problems()),
+                "Fix the file and retry. To check it first, run: omnirelay server run --check --config FILE");
         }
         return ReloadSettingsResponse.newBuilder()
                 .setNode(node)

@@ -92,7 +92,7 @@ public final class Reloader implements AutoCloseable {
             Pause.sleep(() -> liveConfig.get().reloadIntervalMs());
             poll();
         } catch (RuntimeException e) {
-            LOG.error("failed to check the configuration files", e);
+            LOG.error("Failed to check the configuration files for changes; will retry", e);
         }
     }
 
@@ -134,11 +134,11 @@ public final class Reloader implements AutoCloseable {
     private void recordOutcome(Reload reload) {
         if (reload.refused()) {
             refusedCount++;
-            LOG.error("settings NOT reloaded, the former ones stay in use: {}", String.join("; ", reload.problems()));
+            LOG.error("Failed to reload the settings; the previous ones stay in use: {}", String.join("; ", reload.problems()));
         } else {
             appliedCount++;
             LOG.info(
-                    "settings reloaded: {}; waiting for a restart: {}",
+                    "Settings reloaded: {}; waiting for a restart: {}",
                     formatDifferences(reload.changes()),
                     formatDifferences(reload.pendingRestart()));
         }
@@ -231,7 +231,7 @@ public final class Reloader implements AutoCloseable {
     public void register(MetricRegistry metrics) {
         // The interval is read before each poll, so a change of it needs no action.
         liveConfig.register(
-                "watch over the configuration's files",
+                "configuration file monitor",
                 ServerConfig::reloadIntervalMs,
                 next -> {},
                 () -> liveConfig.get().reloadIntervalMs());

@@ -26,8 +26,7 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
     static final int REPAIRS_PER_DAY_MAX = 5;
 
     static final String REJOIN_NOTICE =
-            "The member sets its data aside and copies that of the others, as soon as a majority"
-                    + " of them serves. Check its disk";
+            "The member will set its data aside and copy the other members' data as soon as a majority of them is available. Check its disk";
 
     private static final Logger LOG = LoggerFactory.getLogger(DamagedMember.class);
     private static final long REPORT_INTERVAL_MS = 1_000;
@@ -54,16 +53,16 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
     public void record(CorruptionException damage) throws StartupException, IOException {
         if (members.wasOnlyMember()) {
             throw onlyMemberError(
-                    String.valueOf(damage.getMessage()), "check the disk, then " + advice.withoutOtherMembers(damage));
+                    String.valueOf(damage.getMessage()), "Check the disk, then " + advice.withoutOtherMembers(damage));
         }
         damagedCopies.recordDamage(String.valueOf(damage.getMessage()));
-        LOG.warn("the corrupted data will be set aside in {}", damagedCopies.location());
+        LOG.warn("The corrupted data will be set aside in {}", damagedCopies.location());
     }
 
     @Override
     public void requireOtherMembers(String dataLossReason) throws StartupException {
         if (members.wasOnlyMember()) {
-            throw onlyMemberError(dataLossReason, advice.withoutOtherMembers());
+            throw onlyMemberError(dataLossReason, "To get the data back, " + advice.withoutOtherMembers());
         }
     }
 
@@ -103,7 +102,7 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StartupException(report.finding(), nextSteps, e);
+            throw new StartupException(report.finding(), nextSteps + ".", e);
         }
     }
 

@@ -129,7 +129,7 @@ public final class Quarantine {
         String situation = "The member refuses calls, but still votes because the others need it for a majority. ";
         if (intactMember.isEmpty()) {
             return situation
-                    + "No member with sound data answers, so start one. Only if none is left, stop this member and "
+                    + "No member with intact data answers, so start one. Only if none is left, stop this member and "
                     + lastResort.get();
         }
         return situation
@@ -143,7 +143,7 @@ public final class Quarantine {
         try {
             Waits.await(replica.transferLeadership(member, TRANSFER_TIMEOUT_MS), Deadline.inMs(TRANSFER_TIMEOUT_MS));
         } catch (RegistryException e) {
-            LOG.info("{} did not take over the leadership: {}", member, e.getMessage());
+            LOG.info("Member {} did not take over the leadership: {}", member, e.getMessage());
             // A member that was elected but cannot apply entries never becomes ready, so Ratis refuses the transfer.
             if (e.code() == ErrorCode.NO_LEADER && replica.isLeader()) {
                 replica.resign();

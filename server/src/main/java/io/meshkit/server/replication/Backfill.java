@@ -66,7 +66,7 @@ final class Backfill implements AutoCloseable {
         if (!message.getOpened().hasOrigin()) {
             // The origin is the source region's position in the change stream. It is missing if its records are
             // incomplete.
-            throw RegistryException.of(ErrorCode.NO_QUORUM, "its records are incomplete", "");
+            throw ReplicationErrors.sourceIncomplete();
         }
         origin = message.getOpened().getOrigin();
         while (!message.hasSynced()) {
@@ -90,8 +90,7 @@ final class Backfill implements AutoCloseable {
                 throw cause;
             }
             if (!(signal instanceof WatchSignal.Connected)) {
-                throw RegistryException.of(
-                        ErrorCode.NO_QUORUM, "the copy was interrupted after" + " " + recordCount + " records", "");
+                throw ReplicationErrors.copyInterrupted(recordCount);
             }
         }
     }

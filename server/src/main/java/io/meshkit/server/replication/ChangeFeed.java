@@ -99,9 +99,9 @@ final class ChangeFeed implements AutoCloseable {
             return;
         }
         metrics.failures().inc();
-        String problem = "changes of " + source.region().getName() + " do not arrive: " + RegionLink.describe(e);
+        String problem = "failed to replicate changes from region " + source.region().getName() + ": " + RegionLink.describe(e);
         if (retryMs < RETRY_MS_MAX) {
-            LOG.warn("changes of {} do not arrive: {}", source.region().getName(), Redaction.describe(e));
+            LOG.warn("Failed to replicate changes from region {}; will retry: {}", source.region().getName(), Redaction.describe(e));
         }
         regions.setFeedProblem(problem);
         retryMs = Math.min(RETRY_MS_MAX, retryMs * 2);
@@ -137,17 +137,10 @@ final class ChangeFeed implements AutoCloseable {
 
     private static void requireCompatible(RegionState localState, RegionState remote) {
         if (remote.getFeatureLevel() > localState.getFeatureLevel()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "it is at feature level " + remote.getFeatureLevel() + ", this region at "
-                            + localState.getFeatureLevel(),
-                    "upgrade this region, then: omnirelay quorum upgrade finalize");
+            throw ReplicationErrors.sourceIsNewer(localState, remote);
         }
         if (remote.getPosition().getSequence() < localState.getPosition().getSequence()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "it has fewer changes than this region",
-                    "if it has lost data, fence it and promote this region by force");
+            throw ReplicationErrors.sourceIsBehind(localState, remote);
         }
     }
 
@@ -183,7 +176,7 @@ final class ChangeFeed implements AutoCloseable {
     }
 
     private void backfill(WatchRequest request) throws InterruptedException, IOException {
-        LOG.info("copying all records of {}", source.region().getName());
+        LOG.info("Copying all records of region {}", source.region().getName());
         try (Backfill backfill = new Backfill(directory)) {
             try (BlockingWatch watch = watch(request)) {
                 backfill.fetch(watch);

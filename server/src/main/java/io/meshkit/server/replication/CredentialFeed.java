@@ -77,7 +77,7 @@ final class CredentialFeed implements AutoCloseable {
                     problem = regions.name() + " cannot copy the credentials of "
                             + source.region().getName() + ": " + RegionLink.describe(e);
                     LOG.warn(
-                            "cannot copy the credentials of {}; will retry: {}",
+                            "Failed to copy the credentials of region {}; will retry: {}",
                             source.region().getName(),
                             Redaction.describe(e));
                 }

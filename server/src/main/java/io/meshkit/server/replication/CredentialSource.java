@@ -81,10 +81,7 @@ public final class CredentialSource implements ApplyListener {
     ListSharedCredentialsResponse list(ListSharedCredentialsRequest request) {
         try (StoreSnapshot view = replica.snapshot()) {
             if (!CredentialCopies.areShared(view)) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "this region does not share credentials",
-                        "if sharing was turned on just now, wait until the change has been replicated");
+                throw ReplicationErrors.credentialsNotShared();
             }
             long sinceRevision = request.getSinceRevision();
             boolean isUnchanged = sinceRevision > 0

@@ -48,19 +48,16 @@ public record LinkIdentity(ServerConfig.@Nullable Tls files, String principal) {
                     PeerIdentity.of(Pem.certificate(TextFiles.readPem(files.certificate())))
                             .spiffeId()
                             .orElseThrow(() -> new CertificateException(
-                                    files.certificate() + " names no SPIFFE id, or more than one")));
+                                    files.certificate() + " must contain exactly one SPIFFE id")));
         } catch (IOException | CertificateException | IllegalArgumentException e) {
-            throw new ConfigException(List.of("replication: " + FileProblem.describe(e)));
+            throw ReplicationErrors.certificateUnusable(e);
         }
     }
 
     /** Opens a client that calls only the given region, even if another one is the primary. */
     MeshKitClient connect(Region region) {
         if (files == null) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "this node has no certificate for other regions",
-                    "set replication.certificate, .key and .ca, and restart it");
+            throw ReplicationErrors.noCertificate();
         }
         return MeshKitClient.builder()
                 .endpoints(region.getNodesList().stream()

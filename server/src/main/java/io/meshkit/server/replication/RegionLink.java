@@ -165,8 +165,7 @@ final class RegionLink implements AutoCloseable {
 
     synchronized MeshKitClient client() {
         if (closed) {
-            throw RegistryException.of(
-                    ErrorCode.NO_QUORUM, "the link to " + region.getName() + " is closed", "try again");
+            throw ReplicationErrors.linkClosed(region);
         }
         if (client == null) {
             client = regions.identity().connect(region);
@@ -187,14 +186,10 @@ final class RegionLink implements AutoCloseable {
                         CallSettings.DEFAULT.withDeadline(timeout));
         RegionState state = reply.response().getState();
         if (!state.getQuorumId().equals(region.getQuorumId())) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "quorum " + state.getQuorumId() + " answers at its address, not " + region.getQuorumId(),
-                    "add the region again with the right nodes");
+            throw ReplicationErrors.wrongQuorum(region, state.getQuorumId());
         }
         if (!state.getReplication().getId().equals(localState.getReplication().getId())) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED, "it is not part of this replication", "add it again, or remove it");
+            throw ReplicationErrors.notInReplication(region);
         }
         return reply;
     }
@@ -229,7 +224,7 @@ final class RegionLink implements AutoCloseable {
             // Adopt the other region's record of the regions and the primary, if it is newer than any seen so far.
             regions.observe(state.getReplication());
             if (!lastResult.status().getReachable()) {
-                LOG.info("region {} answers", region.getName());
+                LOG.info("Region {} answers", region.getName());
             }
             // withLag() below adds how far the other region is behind this one. The response has the lag in the other
             // direction.
@@ -253,19 +248,19 @@ final class RegionLink implements AutoCloseable {
 
     private void recordFailure(RuntimeException e) {
         if (lastResult.status().getReachable()) {
-            LOG.warn("region {} does not answer: {}", region.getName(), describe(e));
+            LOG.warn("Region {} does not answer: {}", region.getName(), describe(e));
         }
         ErrorCode code =
                 e instanceof RegistryException registryException ? registryException.code() : ErrorCode.INTERNAL;
         lastResult = switch (code) {
             case UNAUTHENTICATED ->
                 lastResult.unreachable(
-                        "it does not accept this node's replication.certificate, whose CA must be in tls.client.ca there;"
-                                + " it says: " + e.getMessage(),
+                        "the remote region does not accept this node's replication.certificate, whose CA must be in tls.client.ca there;"
+                                + " remote error: " + e.getMessage(),
                         true);
             case FORBIDDEN ->
                 lastResult.unreachable(
-                        "it lets this region read nothing: one of the two was removed, or is not added yet; it says: "
+                        "the remote region denies access: one of the two regions was removed from the replication, or has not been added yet; remote error: "
                                 + e.getMessage(),
                         true);
             default -> lastResult.unreachable(describe(e), false);

@@ -104,15 +104,8 @@ public final class Regions implements ApplyListener {
     public void requireCurrent() {
         RegionState local = ownState;
         if (!caughtUp || (local.getRole() == RegionRole.REGION_ROLE_PRIMARY && !isConfirmedPrimary(local))) {
-            throw roleUnknown();
+            throw ReplicationErrors.roleUnknown();
         }
-    }
-
-    private static RegistryException roleUnknown() {
-        return RegistryException.of(
-                ErrorCode.NO_QUORUM,
-                "this node is still determining whether its region is the primary",
-                "try again in a moment");
     }
 
     private boolean isConfirmedPrimary(RegionState local) {
@@ -137,7 +130,7 @@ public final class Regions implements ApplyListener {
                 // A new role is visible in the store before the lease manager and this listener have been notified of
                 // it.
                 if (RegionStates.row(view).getRole() != ownState.getRole()) {
-                    throw roleUnknown();
+                    throw ReplicationErrors.roleUnknown();
                 }
                 ErrorDetail refusal = RegionStates.redirectForLeases(view, leases);
                 if (refusal != null) {
@@ -165,7 +158,7 @@ public final class Regions implements ApplyListener {
         String waiting = localRegion + " was recovered, and serves no clients until ";
         if (newestTopology.primary().equals(localRegion)) {
             return waiting
-                    + "it reaches a new primary. Unless one was promoted already, run in another region: omnirelay"
+                    + "it reaches a new primary. If none has been promoted yet, run in another region: omnirelay"
                     + " mesh clusters promote REGION --force";
         }
         return waiting + "it has copied the primary's records and revocations"
@@ -180,12 +173,12 @@ public final class Regions implements ApplyListener {
         if (!localRegion.isEmpty()
                 && topology.epoch() > 0
                 && topology.region(localRegion).isEmpty()) {
-            return localRegion + " was removed: add it again, or let it leave";
+            return localRegion + " was removed from the replication. Add it again, or run in that region: omnirelay mesh replication leave";
         }
         RegionLink primary = links.get(topology.primary());
         String problem = primary == null ? "" : primary.lastResult().status().getProblem();
         if (!problem.isEmpty()) {
-            return localRegion + " cannot read " + topology.primary() + ": " + problem;
+            return localRegion + " cannot replicate from " + topology.primary() + ": " + problem;
         }
         return feedProblem.isEmpty() ? credentialProblem : feedProblem;
     }

@@ -128,10 +128,7 @@ public record ReplicationRpcHandlers(
             ListSharedCredentialsRequest request, Principal principal, Deadline deadline) {
         if (regions.newestTopology().record().getRegionsList().stream()
                 .noneMatch(region -> isNodeOfRegion(region, principal))) {
-            throw RegistryException.of(
-                    ErrorCode.FORBIDDEN,
-                    "only the nodes of other regions may read shared credentials",
-                    "list tokens and certificates with omnirelay mesh access and omnirelay mesh bootstrap");
+            throw ReplicationErrors.notRegionNode();
         }
         barrier.confirm(deadline);
         return credentials.list(request);
@@ -183,7 +180,7 @@ public record ReplicationRpcHandlers(
         return disk.isLow()
                 ? localState.toBuilder()
                         .setTrouble(
-                                "the disk of " + replica.self().value() + " in " + localState.getRegion() + " is low")
+                                "the disk of " + replica.self().value() + " in " + localState.getRegion() + " is low on space")
                         .build()
                 : localState;
     }
@@ -222,10 +219,7 @@ public record ReplicationRpcHandlers(
         List<RegionLink> links = request.getRegion().isEmpty()
                 ? regions.links()
                 : List.of(regions.link(request.getRegion())
-                        .orElseThrow(() -> RegistryException.of(
-                                ErrorCode.NOT_FOUND,
-                                "there is no other region " + request.getRegion(),
-                                "omnirelay mesh replication status lists them")));
+                        .orElseThrow(() -> ReplicationErrors.regionNotFound(request.getRegion())));
         for (RegionLink link : links) {
             try (StoreSnapshot view = replica.snapshot()) {
                 response.addComparisons(

@@ -132,10 +132,10 @@ public final class Replicator implements AutoCloseable {
             }
             return isReplicationConfigured ? POLL_MS : IDLE_MS;
         } catch (RegistryException e) {
-            LOG.debug("failed to replicate; will retry", e);
+            LOG.debug("Failed to replicate; will retry", e);
         } catch (RuntimeException e) {
             if (!closed) {
-                LOG.error("replication failed; will retry", e);
+                LOG.error("Replication failed; will retry", e);
             }
         }
         return POLL_MS;
@@ -153,7 +153,7 @@ public final class Replicator implements AutoCloseable {
         if (step != null) {
             propose(log, step);
             LOG.info(
-                    "region {}: {}",
+                    "Region {}: {}",
                     localState.getRegion(),
                     step instanceof AdvanceFailoverRequest advance
                             ? advance.getStep()
@@ -194,7 +194,7 @@ public final class Replicator implements AutoCloseable {
         }
         updateTrust.run();
         propose(log, FinishRegionRecoveryRequest.getDefaultInstance());
-        LOG.info("region {} has finished its recovery, and serves clients again", regions.name());
+        LOG.info("Region {} has finished its recovery, and serves clients again", regions.name());
     }
 
     private boolean hasCurrentCredentials(StoreSnapshot view) {

@@ -172,7 +172,10 @@ public final class LeaderReports {
     private LeaderTerm requireLeader() {
         LeaderTerm leaderTerm = currentTerm();
         if (leaderTerm == null) {
-            throw RegistryException.of(ErrorCode.NO_LEADER, replica.self() + " is not the leader", "try again");
+            throw RegistryException.of(
+                ErrorCode.NO_LEADER,
+                replica.self() + " is not the leader",
+                "Retry in a moment.");
         }
         return leaderTerm;
     }

@@ -100,8 +100,8 @@ public record ReportHandlers(
                 .that(
                         limit >= 0 && limit <= LIMIT_MAX,
                         "limit",
-                        "limit is " + limit,
-                        "use 1 to " + LIMIT_MAX + ", and a search to find other instances"));
+                        "limit is out of range: " + limit,
+                        "Use 1 to " + LIMIT_MAX + ", and a search to find other instances."));
         ConfigVersionId currentVersion = reads.readAtLevel(
                 ReadOptions.getDefaultInstance(),
                 deadline,
@@ -185,7 +185,7 @@ public record ReportHandlers(
                             !report.getInstance().isBlank(),
                             fieldPrefix + "instance",
                             "instance is empty",
-                            "name the instance")
+                            "Specify the name of the reporting instance.")
                     .atMost(
                             ConfigReportLimits.INSTANCE_CHARS_MAX,
                             countCodePoints(report.getInstance()),

@@ -51,21 +51,11 @@ public final class AccessRpcHandlers {
         Rpc rpc = Contract.rpcs().stream()
                 .filter(candidate -> candidate.name().equals(request.getVerb()))
                 .findFirst()
-                .orElseThrow(() -> invalid(
-                        "verb",
-                        "no RPC has that name",
-                        NameSuggester.closest(
-                                        request.getVerb(),
-                                        Contract.rpcs().stream().map(Rpc::name).toList())
-                                .map(suggestion -> "did you mean " + suggestion + "?")
-                                .orElse("use a name from the API reference, for example CordonPeer")));
+                .orElseThrow(() -> RpcErrors.unknownVerb(request.getVerb()));
         Caller caller = principal.caller();
         if (!request.getPrincipal().isEmpty() && !request.getPrincipal().equals(principal.name())) {
             if (!principal.holds(Scope.SCOPE_ADMIN, access.clock().millis())) {
-                throw RegistryException.of(
-                        ErrorCode.FORBIDDEN,
-                        principal.name() + " may not ask what others may do",
-                        "it needs scope mesh.admin everywhere");
+                throw RpcErrors.reviewForbidden(principal.name());
             }
             caller = new Caller(
                     request.getPrincipal(),

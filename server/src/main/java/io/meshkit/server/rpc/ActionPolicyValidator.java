@@ -39,24 +39,9 @@ public final class ActionPolicyValidator {
                     ? mutations.stream().anyMatch(rpc -> rpc.startsWith(rpcName.substring(0, rpcName.length() - 1)))
                     : mutations.contains(rpcName);
             if (!matchesMutation) {
-                throw invalid("actionPolicy.verbs[" + i + "]", describeProblem(rpcName), hint(rpcName, mutations));
+                throw RpcErrors.notMutation(i, rpcName, mutations);
             }
         }
         return new PreprocessedRequest(request, UnaryOperator.identity());
-    }
-
-    private static String describeProblem(String rpcName) {
-        boolean isOtherRpc = Contract.rpcs().stream().anyMatch(rpc -> rpc.name().equals(rpcName));
-        return isOtherRpc
-                ? rpcName + " is not a mutation of records, so policies do not apply to it"
-                : "no mutation is called " + (rpcName.length() > 64 ? rpcName.substring(0, 64) + "…" : rpcName);
-    }
-
-    private static String hint(String rpcName, SortedSet<String> mutations) {
-        String prefix = rpcName.substring(0, Math.min(3, rpcName.length()));
-        String similarNames =
-                mutations.stream().filter(rpc -> rpc.startsWith(prefix)).collect(Collectors.joining(", "));
-        return "use an RPC name from the API reference"
-                + (similarNames.isEmpty() ? ", for example DrainPeer" : ": " + similarNames);
     }
 }

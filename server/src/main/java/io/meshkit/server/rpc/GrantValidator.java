@@ -60,11 +60,7 @@ final class GrantValidator {
      */
     static void requireNoSecret(String field, String name) {
         if (SECRET.matcher(name).matches()) {
-            throw invalid(
-                    field,
-                    field + " is the secret of a token, not a name",
-                    "name the token's principal: omnirelay mesh access tokens list. Anyone who has seen the secret here"
-                            + " can use it: revoke that token");
+            throw RpcErrors.secretAsName(field);
         }
     }
 
@@ -94,13 +90,7 @@ final class GrantValidator {
     private static void requireKnown(String field, List<String> rpcNames) {
         for (String rpc : rpcNames) {
             if (!RPCS_BY_NAME.containsKey(rpc)) {
-                String truncatedName = rpc.length() > 64 ? rpc.substring(0, 64) + "…" : rpc;
-                throw invalid(
-                        field,
-                        "no RPC is called " + truncatedName,
-                        NameSuggester.closest(rpc, RPCS_BY_NAME.keySet())
-                                .map(suggestion -> "did you mean " + suggestion + "?")
-                                .orElse("use an RPC name from the API reference, for example CordonPeer"));
+                throw RpcErrors.unknownRpc(field, rpc, RPCS_BY_NAME.keySet());
             }
         }
     }
@@ -109,10 +99,7 @@ final class GrantValidator {
     private static void requireScope(String field, List<String> rpcNames, Scope scope) {
         if (!rpcNames.isEmpty() && rpcNames.stream().noneMatch(rpc -> RpcRule.includes(scope, scope(rpc)))) {
             String firstRpcName = rpcNames.getFirst();
-            throw invalid(
-                    field,
-                    RpcRule.scopeName(scope) + " does not include " + firstRpcName,
-                    firstRpcName + " needs " + RpcRule.scopeName(scope(firstRpcName)));
+            throw RpcErrors.rpcOutsideScope(field, scope, firstRpcName, scope(firstRpcName));
         }
     }
 
@@ -135,30 +122,23 @@ final class GrantValidator {
             requireScope("binding.verbs", rpcNames, builtInRoleScope);
         }
         if (binding.getNamespacesCount() > 0) {
-            requireAttribute("binding.namespaces", rpcNames, RecordKind::hasNamespace, "no namespace: shards have");
+            requireAttribute("binding.namespaces", rpcNames, RecordKind::hasNamespace, "namespace");
         }
         if (binding.getClustersCount() > 0) {
-            requireAttribute("binding.clusters", rpcNames, RecordKind::hasCluster, "no cluster: peers have");
+            requireAttribute("binding.clusters", rpcNames, RecordKind::hasCluster, "cluster");
         }
     }
 
-    /**
-     * Rejects the RPCs if all act on kinds of records that lack the attribute, such as a namespace.
-     *
-     * @param missingAttribute ends the error message: what is missing, and which kind of record has it
-     */
+    /** Rejects the RPCs if all act on kinds of records that lack the attribute, such as a namespace. */
     private static void requireAttribute(
-            String field, List<String> rpcNames, Predicate<RecordKind<?>> hasAttribute, String missingAttribute) {
+            String field, List<String> rpcNames, Predicate<RecordKind<?>> hasAttribute, String attribute) {
         if (!rpcNames.isEmpty()
                 && rpcNames.stream()
                         .allMatch(rpc -> rpcNamed(rpc)
                                 .recordKind()
                                 .filter(hasAttribute.negate())
                                 .isPresent())) {
-            throw invalid(
-                    field,
-                    "the records of " + String.join(", ", rpcNames) + " have " + missingAttribute,
-                    "narrow the binding by something else, for example labels; or set force if this is intended");
+            throw RpcErrors.bindingMatchesNothing(field, rpcNames, attribute);
         }
     }
 }

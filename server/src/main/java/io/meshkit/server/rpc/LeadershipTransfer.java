@@ -74,7 +74,7 @@ public final class LeadershipTransfer {
      */
     public TransferLeadershipResponse transferAsLeader(TransferLeadershipRequest request, Deadline deadline) {
         if (!replica.isLeader()) {
-            throw RegistryException.of(ErrorCode.NO_LEADER, "this node does not lead", "ask the leader");
+            throw RpcErrors.notLeader(replica.self());
         }
         NodeId target = request.getNode().isEmpty() ? pickSuccessor(deadline) : requireVoter(request.getNode());
         return TransferLeadershipResponse.newBuilder()
@@ -94,12 +94,7 @@ public final class LeadershipTransfer {
         // followers answered heartbeats but did not acknowledge its log entries.
         if (disks.avoidsLeading(target)) {
             DiskReport report = disks.otherReports().getOrDefault(target, DiskReport.UNMEASURED);
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    report.state() == DiskReport.State.HEALTHY
-                            ? target + " has recently given up the leadership, because its entries did not arrive"
-                            : DiskReports.describe(target, report),
-                    "choose another member, or wait until it has recovered");
+            throw RpcErrors.targetUnhealthy(target, report);
         }
         CompletableFuture<NodeId> transfer = replica.transferLeadership(target, deadline.remainingMs());
         while (!deadline.passed() && !Thread.currentThread().isInterrupted() && !awaitBriefly(transfer)) {
@@ -134,15 +129,15 @@ public final class LeadershipTransfer {
             try {
                 successor = pickSuccessor(attemptDeadline);
             } catch (RegistryException e) {
-                LOG.info("leadership was not transferred: {}", e.getMessage());
+                LOG.info("Leadership was not transferred: {}", e.getMessage());
                 return;
             }
             try {
                 transferTo(successor, attemptDeadline);
-                LOG.info("{} is now the leader", successor);
+                LOG.info("Member {} is now the leader", successor);
                 return;
             } catch (RegistryException e) {
-                LOG.info("{} did not take over: {}", successor, e.getMessage());
+                LOG.info("Member {} did not take over the leadership: {}", successor, e.getMessage());
                 if (deadline.passed() || !pause()) {
                     return;
                 }
@@ -165,7 +160,7 @@ public final class LeadershipTransfer {
         return voters.stream()
                 .filter(member -> member.value().equals(name))
                 .findFirst()
-                .orElseThrow(() -> invalid("node", name + " is not a voting member", "one of " + voters));
+                .orElseThrow(() -> RpcErrors.targetNotVoter(name, voters));
     }
 
     private record Candidate(NodeId member, boolean ready, long logEndIndex) {}
@@ -184,10 +179,7 @@ public final class LeadershipTransfer {
                 .flatMap(future -> tryAwait(future, statusDeadline).stream())
                 .max(Comparator.comparing(Candidate::ready).thenComparingLong(Candidate::logEndIndex))
                 .map(Candidate::member)
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "no other member answers and is able to lead",
-                        "start another member before this one gives up leadership"));
+                .orElseThrow(RpcErrors::noSuccessor);
     }
 
     private static <T> Optional<T> tryAwait(CompletableFuture<T> future, Deadline statusDeadline) {

@@ -257,11 +257,7 @@ public final class Mutations {
                         ? Commands.withRequestId(wrappedCommand, requestIds.get())
                         : wrappedCommand);
         if (command.getSerializedSize() > requestBytesMax) {
-            throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "the request has " + command.getSerializedSize() + " bytes, at most " + requestBytesMax
-                            + " are allowed",
-                    "split it, or raise limits.request-bytes-max on every node");
+            throw RpcErrors.requestTooLarge(command.getSerializedSize(), requestBytesMax);
         }
         RegistryStateMachine.validate(command).ifPresent(problem -> {
             throw new RegistryException(problem);

@@ -25,14 +25,9 @@ public final class ReadHeap implements ReadMemory, AutoCloseable {
         if (addedBytes == 0 || SHARED_BYTES.addAndGet(addedBytes) <= BYTES_MAX || bytes < 0) {
             return;
         }
-        String limit = (BYTES_MAX >> 20) + " MiB, a sixth of this node's heap";
         throw heldBytes > BYTES_MAX
-                ? RegistryException.of(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "the records to examine need more than " + limit,
-                        "use a paged list, remove or shrink some of these records, or increase the heap")
-                : RegistryException.of(
-                        ErrorCode.OVERLOADED, "large reads are using their limit of " + limit, "retry later");
+                ? RpcErrors.readTooLarge(BYTES_MAX)
+                : RpcErrors.readMemoryExhausted(BYTES_MAX);
     }
 
     private static long counted(long bytes) {

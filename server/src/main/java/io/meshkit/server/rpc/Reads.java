@@ -147,7 +147,7 @@ public final class Reads {
             }
             // The snapshot is too stale, because the barrier took longer than the allowed staleness. Try again.
             if (deadline.passed()) {
-                throw stalenessError();
+                throw RpcErrors.tooStale();
             }
         }
     }
@@ -237,21 +237,20 @@ public final class Reads {
                 // The local state is always sufficient.
             }
             case READ_LEVEL_UNSPECIFIED, UNRECOGNIZED ->
-                throw invalid("read.level", "unknown read level", "use LINEARIZABLE, AT_LEAST, BOUNDED or LOCAL");
+                throw RpcErrors.unknownReadLevel();
         }
     }
 
     private void awaitMinRevision(long revision, Deadline deadline) {
         if (revision < 0) {
-            throw invalid("read.minRevision", "min_revision is " + revision, "it must not be negative");
+            throw RpcErrors.negativeMinRevision(revision);
         }
         Waits.await(replica.awaitRevision(revision, deadline.remainingMs()), deadline);
     }
 
     private void awaitBoundedStaleness(long maxNanos, Deadline deadline) {
         if (maxNanos <= 0) {
-            throw invalid(
-                    "read.maxStaleness", "max_staleness is not positive", "name a duration, or read LINEARIZABLE");
+            throw RpcErrors.missingMaxStaleness();
         }
         Optional<ReadBarrier.Confirmed> lastBarrier = barrier.latestConfirmed();
         if (lastBarrier.isEmpty() || System.nanoTime() - lastBarrier.get().startedNanos() > maxNanos) {
@@ -266,13 +265,6 @@ public final class Reads {
         } catch (ArithmeticException e) {
             return max.getSeconds() < 0 ? 0 : Long.MAX_VALUE - 1;
         }
-    }
-
-    private static RegistryException stalenessError() {
-        return RegistryException.of(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "no answer as fresh as max_staleness demands within the deadline",
-                "allow a larger max_staleness or more time");
     }
 
     private static Duration duration(long nanos) {

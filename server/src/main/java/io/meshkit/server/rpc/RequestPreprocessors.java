@@ -75,8 +75,7 @@ public final class RequestPreprocessors {
 
     private PreprocessedRequest mintToken(IssueTokenRequest request) {
         if (!request.getTokenId().isEmpty() || !request.getSecretSha256().isEmpty()) {
-            throw invalid(
-                    "tokenId", "the request names the token's id or secret", "leave both out: the registry makes them");
+            throw RpcErrors.tokenFieldsSet();
         }
         // Rejects names that look like a token's secret, which would otherwise be stored in plain text.
         GrantValidator.requireNoSecret("principal", request.getPrincipal());

@@ -140,16 +140,6 @@ public final class ServiceBinder {
         }
     }
 
-    /** Returns the error for a call whose deadline passed while it was queued. Such a call is not executed. */
-    private static RegistryException expiredInQueueError() {
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "the deadline passed before the node could begin",
-                        "allow more time")
-                .setApplied(ErrorDetail.Applied.APPLIED_NO)
-                .build());
-    }
-
     private void invoke(Rpc rpc, Handler handler, Message request, StreamObserver<Message> observer) {
         // With a cancel handler set, responding to a cancelled call does not throw. Waiting code sees the cancellation
         // through the context.
@@ -158,13 +148,13 @@ public final class ServiceBinder {
         try {
             Deadline deadline = Deadline.ofCall(requestTimeoutMs.getAsLong());
             if (deadline.passed() || Context.current().isCancelled()) {
-                throw expiredInQueueError();
+                throw RpcErrors.expiredInQueue();
             }
             response = handle(handler, request, deadline);
         } catch (RuntimeException e) {
             var error = Waits.asRegistryException(e);
             if (error.getCause() != null) {
-                LOG.error("{} failed: {}", rpc.name(), error.getMessage(), error);
+                LOG.error("RPC {} failed: {}", rpc.name(), error.getMessage(), error);
             }
             observer.onError(Errors.toGrpc(error));
             return;

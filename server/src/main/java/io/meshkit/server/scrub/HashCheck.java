@@ -97,7 +97,7 @@ public final class HashCheck implements AutoCloseable {
                 try {
                     countResult(check(), 1);
                 } catch (RuntimeException e) {
-                    LOG.warn("failed to compare the content hashes; will retry", e);
+                    LOG.warn("Failed to compare this node's data hash with those of the other members; will retry", e);
                 }
                 waitMsMax = Long.MAX_VALUE;
                 sinceNanos = System.nanoTime();
@@ -131,8 +131,7 @@ public final class HashCheck implements AutoCloseable {
                     self.storeDirectory, "its records differ from those of a majority: " + comparison.hashes));
         } else if (comparison.result == Result.DISPUTED) {
             LOG.warn(
-                    "the members' records differ: {}. This node keeps its data, because no majority of its version"
-                            + " contradicts it. If the warning repeats, compare them with: omnirelay quorum hash",
+                    "The members' data hashes differ: {}. This node keeps its data, because no majority of members on its version agrees on another hash. If the warning repeats, run: omnirelay quorum hash",
                     comparison.hashes);
         }
         return comparison.result;

@@ -48,7 +48,7 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
         try {
             DurableFiles.replace(file(), Instant.ofEpochMilli(timeMs) + "\n");
         } catch (IOException e) {
-            LOG.warn("cannot write {}; the node will scrub again after its next start", file(), e);
+            LOG.warn("Failed to record the time of the scrub in {}; the node will scrub again after its next start", file(), e);
         }
     }
 
@@ -57,7 +57,7 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
         try {
             Files.deleteIfExists(dataDirectory.resolve(LAST_SCRUB_FILE));
         } catch (IOException e) {
-            LOG.warn("cannot delete the time of the last scrub in {}", dataDirectory, e);
+            LOG.warn("Failed to reset the time of the last scrub in {}; the node may not verify its checksums right after its next start", dataDirectory, e);
         }
     }
 

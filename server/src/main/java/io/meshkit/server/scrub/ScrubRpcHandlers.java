@@ -53,8 +53,7 @@ public final class ScrubRpcHandlers {
 
     private static Deadline waitDeadline(long waitMs, Deadline callDeadline) {
         if (waitMs < 0) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "waitMs is negative: " + waitMs, "use 0 for an immediate answer");
+            throw ScrubErrors.negativeWait(waitMs);
         }
         // Wait at most half of the call's remaining time, so that the response arrives before its deadline.
         return Deadline.inMs(Math.min(waitMs, callDeadline.remainingMs() / 2));
@@ -62,10 +61,7 @@ public final class ScrubRpcHandlers {
 
     private Scrubber requireScrubber() {
         if (scrubber == null) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "this node keeps its data in memory",
-                    "only a member of a quorum has files to scrub");
+            throw ScrubErrors.noFiles();
         }
         return scrubber;
     }

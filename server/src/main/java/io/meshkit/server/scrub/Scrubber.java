@@ -122,10 +122,7 @@ public final class Scrubber implements AutoCloseable {
     synchronized Scrub await(long id, Deadline deadline) {
         long targetId = id == 0 ? lastId : id;
         if (targetId <= idBeforeFirst || targetId > lastId) {
-            throw RegistryException.of(
-                    ErrorCode.NOT_FOUND,
-                    self + " has had no " + (id == 0 ? "scrub" : "scrub " + id) + " since it started",
-                    "start one: omnirelay quorum scrub " + self);
+            throw ScrubErrors.notFound(self, id);
         }
         boolean isOpen = true;
         while (isOpen && finishedScrub.getId() < targetId && !deadline.passed()) {
@@ -184,7 +181,7 @@ public final class Scrubber implements AutoCloseable {
                     .orElseGet(() -> Scrub.newBuilder().setState(State.FAILED).setProblem(e.toString()));
             // Publish the result first, so that a waiting caller gets it before the node stops serving.
             if (publishResult(result)) {
-                damage.ifPresentOrElse(fatalHandler::corrupted, () -> LOG.warn("the scrub failed; will retry", e));
+                damage.ifPresentOrElse(fatalHandler::corrupted, () -> LOG.warn("Failed to complete the scrub (checksum verification) of this node's data; will retry", e));
             }
         }
     }
@@ -200,7 +197,7 @@ public final class Scrubber implements AutoCloseable {
                 .build();
         notifyAll();
         if (finishedScrub.getState() == State.PASSED) {
-            LOG.info("the scrub has read {} bytes and found no damage", finishedScrub.getBytesRead());
+            LOG.info("The scrub has read {} bytes and found no damage", finishedScrub.getBytesRead());
         }
         return true;
     }

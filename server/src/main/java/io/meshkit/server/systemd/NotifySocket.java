@@ -35,7 +35,7 @@ record NotifySocket(String name) {
     void send(String text) throws IOException {
         byte[] path = name.getBytes(StandardCharsets.UTF_8);
         if (path.length > NAME_BYTES_MAX) {
-            throw new IOException("the name of the socket is too long: " + name);
+            throw new IOException("the path in NOTIFY_SOCKET is too long: " + name);
         }
         if (name.startsWith("@")) {
             path[0] = 0;
@@ -47,7 +47,7 @@ record NotifySocket(String name) {
             MemorySegment message = arena.allocateFrom(ValueLayout.JAVA_BYTE, text.getBytes(StandardCharsets.UTF_8));
             int socket = (int) LibC.SOCKET.invokeExact(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
             if (socket < 0) {
-                throw new IOException("no socket can be opened");
+                throw new IOException("failed to open a Unix datagram socket");
             }
             try {
                 long sentBytes = (long) LibC.SEND_TO.invokeExact(

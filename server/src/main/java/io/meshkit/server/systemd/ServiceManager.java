@@ -74,7 +74,7 @@ public final class ServiceManager implements ServerHook {
         try {
             socket.send(state);
         } catch (IOException e) {
-            LOG.warn("failed to notify the service manager of {}: {}", state.replace('\n', ' '), e.toString());
+            LOG.warn("Failed to notify the service manager of {}: {}", state.replace('\n', ' '), e.toString());
         }
     }
 }

@@ -57,7 +57,7 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
                     ErrorCode.PRECONDITION_FAILED,
                     "the members' system clocks show " + Instant.ofEpochMilli(timeMs) + ", but the caller's shows "
                             + Instant.ofEpochMilli(Times.unixMs(request.getTime())),
-                    "correct the clocks that are wrong, then repeat the command");
+                    "Correct the clocks that are wrong, then repeat the command.");
         }
         long aheadMs = logTimeMs() - timeMs;
         boolean needsRewind = aheadMs > CheckedClock.TOLERANCE_MS;
@@ -65,7 +65,7 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     "moving log time back needs feature level " + FeatureLevel.REWIND,
-                    "upgrade all members, then: omnirelay quorum upgrade finalize --yes");
+                    "Upgrade all members, then run: omnirelay quorum upgrade finalize --yes");
         }
         RepairClockResponse.Builder response = RepairClockResponse.newBuilder().setTime(Times.timestamp(timeMs));
         if (needsRewind) {
@@ -87,9 +87,9 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
         return readings.majoritySystemTime()
                 .orElseThrow(
                         () -> RegistryException.of(
-                                ErrorCode.PRECONDITION_FAILED,
-                                "no majority of the members reports the same system time",
-                                "correct their clocks, and start or upgrade those that do not answer; omnirelay doctor names them"));
+                ErrorCode.PRECONDITION_FAILED,
+                "no majority of the members reports the same system time",
+                "Correct their clocks, and start or upgrade the members that do not answer. To find them, run: omnirelay doctor"));
     }
 
     private void rewind(MutationOptions callerOptions, String principal, Deadline deadline) {

@@ -82,7 +82,7 @@ public final class ClockWatch implements AutoCloseable {
             logOffsetChange();
         } catch (RuntimeException e) {
             if (!loop.isClosed()) {
-                LOG.error("failed to compare the clocks of the members", e);
+                LOG.error("Failed to compare the clocks of the members; will retry", e);
             }
         }
     }
@@ -142,10 +142,10 @@ public final class ClockWatch implements AutoCloseable {
                             .setNode(successor.get().value())
                             .build(),
                     Deadline.inMs(TRANSFER_TIMEOUT_MS));
-            LOG.warn("transferred the leadership to {}, because this node's system clock is wrong", successor.get());
+            LOG.warn("Transferred the leadership to {}, because this node's system clock is wrong", successor.get());
         } catch (RegistryException e) {
             LOG.warn(
-                    "this node's system clock is wrong, but {} did not take over the leadership: {}",
+                    "This node's system clock is wrong, but {} did not take over the leadership: {}",
                     successor.get(),
                     e.getMessage());
         }
@@ -159,7 +159,7 @@ public final class ClockWatch implements AutoCloseable {
         if (!CheckedClock.agree(offsetMs, reportedOffsetMs)) {
             reportedOffsetMs = offsetMs;
             ClockWarnings.systemClockWarning(clocks.self().value(), offsetMs)
-                    .ifPresentOrElse(LOG::warn, () -> LOG.info("this node follows its system clock again"));
+                    .ifPresentOrElse(warning -> LOG.warn("Clock skew detected: {}", warning), () -> LOG.info("This node follows its system clock again"));
         }
     }
 

@@ -47,7 +47,7 @@ public record MemberClocks(NodeId self, CheckedClock clock, Supplier<Set<NodeId>
         clock.set(timeMs);
         if (!CheckedClock.agree(previousMs, timeMs)) {
             LOG.warn(
-                    "this node now uses the time {} instead of {}",
+                    "Adjusted this node's internal clock to {}; it was {}",
                     Instant.ofEpochMilli(timeMs),
                     Instant.ofEpochMilli(previousMs));
         }
@@ -86,7 +86,7 @@ public record MemberClocks(NodeId self, CheckedClock clock, Supplier<Set<NodeId>
             try {
                 readings.put(member, Waits.await(future, Deadline.inMs(RPC_TIMEOUT_MS)));
             } catch (RegistryException e) {
-                LOG.debug("the clock of {} is unknown: {}", member, e.getMessage());
+                LOG.debug("The clock of {} is unknown: {}", member, e.getMessage());
             }
         });
         return readings;

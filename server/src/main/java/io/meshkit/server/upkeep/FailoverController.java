@@ -66,10 +66,10 @@ public final class FailoverController {
         try {
             checkClusters();
         } catch (RegistryException e) {
-            LOG.debug("failed to check the clusters for failover; will retry: {}", e.getMessage());
+            LOG.debug("Failed to check the clusters for failover; will retry: {}", e.getMessage());
             reset();
         } catch (RuntimeException e) {
-            LOG.error("failed to check the clusters for failover; will retry", e);
+            LOG.error("Failed to check the clusters for failover; will retry", e);
             reset();
         }
     }
@@ -89,7 +89,7 @@ public final class FailoverController {
         sleepMs = Math.max(INTERVAL_MS, SLEEP_FACTOR * elapsedMs(startNanos));
         findings.blocked().forEach((id, reason) -> {
             if (!reason.equals(blocked.get(id))) {
-                LOG.warn("cluster {} has no healthy peer, and cannot fail over automatically: {}", id, reason);
+                LOG.warn("Cluster {} has no healthy peer, and cannot fail over automatically: {}", id, reason);
             }
         });
         blocked = findings.blocked();
@@ -114,13 +114,13 @@ public final class FailoverController {
         // A rejection concerns only this cluster, so it must not reset the timers of the others.
         if (outcome.hasRejection()) {
             LOG.info(
-                    "cluster {} did not fail over: {}",
+                    "Cluster {} did not fail over: {}",
                     request.getId(),
                     outcome.getRejection().getMessage());
         } else {
             failovers.inc();
             LOG.warn(
-                    "cluster {} failed over to {}: {}",
+                    "Cluster {} failed over to {}: {}",
                     request.getId(),
                     request.getTargetId(),
                     request.getOptions().getReason());

@@ -128,10 +128,10 @@ public final class LeaderUpkeep implements AutoCloseable {
             }
             initialized |= isInitialized();
         } catch (RegistryException e) {
-            LOG.debug("leader upkeep failed; will retry: {}", e.getMessage());
+            LOG.debug("Leader upkeep failed; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
             if (!loop.isClosed()) {
-                LOG.error("upkeep failed", e);
+                LOG.error("A maintenance task of the leader, such as journal compaction, failed; will retry", e);
             }
         }
         // Sleep for 1 ms if there is more work, and otherwise for the interval.
@@ -161,10 +161,10 @@ public final class LeaderUpkeep implements AutoCloseable {
                         PROPOSAL_TIMEOUT_MS),
                 Deadline.inMs(PROPOSAL_TIMEOUT_MS));
         if (nextRequest instanceof SeedAccessRequest request && request.getRestore()) {
-            LOG.warn("administrators were restored from this machine: {}", subjects(request));
+            LOG.warn("Restored admin access from this node's access restore file for: {}", subjects(request));
             accessRestoreFile.remove();
         }
-        LOG.debug("applied {}", nextRequest.getDescriptorForType().getName());
+        LOG.debug("Applied {}", nextRequest.getDescriptorForType().getName());
         return true;
     }
 

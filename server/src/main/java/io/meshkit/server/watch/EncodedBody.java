@@ -41,7 +41,7 @@ final class EncodedBody {
     /** Encodes a response, which must not have a resume token. */
     static EncodedBody of(WatchResponse response, String eventName) {
         if (!response.getResumeToken().isEmpty()) {
-            throw new IllegalArgumentException("the token belongs to the watcher");
+            throw new IllegalArgumentException("a shared watch response must not contain a resume token");
         }
         return new EncodedBody(response, eventName);
     }
@@ -77,7 +77,7 @@ final class EncodedBody {
             out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             out.writeUInt32NoTag(bytes);
         } catch (IOException e) {
-            throw new UncheckedIOException("writing to an array of the right size", e);
+            throw new UncheckedIOException("failed to encode a watch response", e);
         }
         out.checkNoSpaceLeft();
         return field;

@@ -129,7 +129,7 @@ final class StoreReader {
         long newestRevision = StateMeta.revision(snapshot);
         if (watcher.nextRevision() < oldestRevision) {
             metrics.recordCompacted();
-            watcher.fail(Watcher.compactedError(watcher.nextRevision(), oldestRevision, newestRevision));
+            watcher.fail(WatchErrors.compacted(watcher.nextRevision(), oldestRevision, newestRevision));
             return;
         }
         long fromRevision = watcher.nextRevision();
@@ -139,10 +139,7 @@ final class StoreReader {
             return bytes.addAndGet(entry.getSerializedSize()) < JOURNAL_PAGE_BYTES && watcher.isReady();
         });
         if (bytes.get() == 0) {
-            watcher.fail(RegistryException.of(
-                    ErrorCode.CORRUPTION,
-                    "revision " + fromRevision + " is missing from the journal",
-                    "notify the operator: this node's store is damaged"));
+            watcher.fail(WatchErrors.revisionMissing(fromRevision));
         }
     }
 }

@@ -111,7 +111,7 @@ final class WatchDispatcher {
             try {
                 hub.refreshIfReplaced();
             } catch (RuntimeException e) {
-                LOG.error("failed to read the current revision", e);
+                LOG.error("Failed to read the current revision for watches; will retry", e);
             }
             long now = System.nanoTime();
             hub.sweepIfDue(now);
@@ -184,7 +184,7 @@ final class WatchDispatcher {
                 }
             };
         } catch (RuntimeException e) {
-            LOG.error("a watch failed", e);
+            LOG.error("Failed to send events to a watch; closing it", e);
             watcher.fail(Waits.asRegistryException(e));
             return false;
         }

@@ -173,7 +173,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     /** Counts a watcher before it is created, so that the buffer is not trimmed while the watch starts. */
     WatcherSlot admit() {
         if (closed) {
-            throw shuttingDown();
+            throw WatchErrors.shuttingDown();
         }
         watcherCount.incrementAndGet();
         return new WatcherSlot();
@@ -188,7 +188,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         WatchDispatcher dispatcher = dispatchers.get(Math.floorMod(System.identityHashCode(watcher), DISPATCHERS));
         dispatcher.add(watcher);
         if (closed) {
-            watcher.fail(shuttingDown());
+            watcher.fail(WatchErrors.shuttingDown());
         }
         return () -> dispatcher.wake(watcher);
     }
@@ -198,7 +198,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         try {
             executor.execute(() -> serveFromStore(watcher, dispatcher));
         } catch (RejectedExecutionException e) {
-            watcher.fail(shuttingDown());
+            watcher.fail(WatchErrors.shuttingDown());
         }
     }
 
@@ -208,7 +208,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         } catch (RuntimeException e) {
             RegistryException error = Waits.asRegistryException(e);
             if (error.getCause() != null && !closed) {
-                LOG.error("a watch failed: {}", error.getMessage(), error);
+                LOG.error("Failed to read the store for a watch; closing it: {}", error.getMessage(), error);
             }
             watcher.fail(error);
         } finally {
@@ -217,16 +217,11 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         }
     }
 
-    private static RegistryException shuttingDown() {
-        return RegistryException.of(
-                ErrorCode.NO_LEADER, "this node is shutting down", "resume with the resume token on another node");
-    }
-
     /** Ends all watches; their callers resume on other nodes. */
     @Override
     public void close() {
         closed = true;
-        dispatchers.forEach(dispatcher -> dispatcher.close(shuttingDown()));
+        dispatchers.forEach(dispatcher -> dispatcher.close(WatchErrors.shuttingDown()));
     }
 
     /** Counts one watcher until it is closed. */

@@ -136,7 +136,7 @@ public final class WatchRpcHandlers {
         public void onHalfClose() {
             Message watchRequest = request;
             if (watchRequest == null) {
-                call.close(Status.INVALID_ARGUMENT.withDescription("a watch needs a request"), new Metadata());
+                call.close(Status.INVALID_ARGUMENT.withDescription("the client closed the watch stream without sending a request"), new Metadata());
                 return;
             }
             try {
@@ -144,7 +144,7 @@ public final class WatchRpcHandlers {
             } catch (RuntimeException e) {
                 RegistryException error = Waits.asRegistryException(e);
                 if (error.getCause() != null) {
-                    LOG.error("a watch cannot begin: {}", error.getMessage(), error);
+                    LOG.error("Failed to start a watch: {}", error.getMessage(), error);
                 }
                 Errors.close(call, error);
             }

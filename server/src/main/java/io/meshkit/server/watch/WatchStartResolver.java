@@ -66,8 +66,8 @@ record WatchStartResolver(Replica replica, Reads reads, ReadAuthorizer authorize
         check.that(
                 options.getQuorumId().isEmpty() || options.getQuorumId().equals(clusterId),
                 "watch.quorumId",
-                "this node belongs to quorum " + clusterId,
-                "ask a node of the intended quorum");
+                "the watch is for another quorum; this node belongs to quorum " + clusterId,
+                "Connect to a node of the intended quorum.");
         check.error().ifPresent(error -> {
             throw new RegistryException(error);
         });
@@ -110,14 +110,14 @@ record WatchStartResolver(Replica replica, Reads reads, ReadAuthorizer authorize
                                 || !options.getResumeToken().isEmpty(),
                         "watch.resumeToken",
                         "start is RESUME and there is no resume token",
-                        "give the token of the last message, or another start")
+                        "Pass the resume token of the last message received, or choose another start.")
                 .that(
                         options.getStart() == WatchStart.WATCH_START_REVISION
                                 ? options.getFromRevision() > 0
                                 : options.getFromRevision() == 0,
                         "watch.fromRevision",
-                        "from revision is " + options.getFromRevision(),
-                        "a revision ≥ 1 with start REVISION, and only there");
+                        "fromRevision " + options.getFromRevision() + " is not valid with start " + options.getStart(),
+                        "With start REVISION, set fromRevision to at least 1. Otherwise omit it.");
     }
 
     private Resolution tryResolve(StoreView view, ReadInfo info, WatchFilter filter, WatchOptions options) {
@@ -139,14 +139,11 @@ record WatchStartResolver(Replica replica, Reads reads, ReadAuthorizer authorize
                 // The token is valid, so the revision exists, but this node has not applied it yet.
                 return new Resolution(null, nextRevision - 1);
             }
-            throw invalid(
-                    "watch.fromRevision",
-                    "from revision is " + nextRevision + ", and the registry is at " + revision,
-                    "at most one more than the registry's revision");
+            throw WatchErrors.futureRevision(nextRevision, revision);
         }
         long oldestRevision = StateMeta.oldestWatchableRevision(view);
         if (nextRevision < oldestRevision) {
-            throw Watcher.compactedError(nextRevision, oldestRevision, revision);
+            throw WatchErrors.compacted(nextRevision, oldestRevision, revision);
         }
         boolean withState = start == WatchStart.WATCH_START_INITIAL_STATE;
         WatchResponse.Builder opened = WatchResponse.newBuilder()
@@ -174,36 +171,27 @@ record WatchStartResolver(Replica replica, Reads reads, ReadAuthorizer authorize
     }
 
     private static long revisionOfToken(Verification opened) {
-        String field = "watch.resumeToken";
         return switch (opened) {
             case Verification.Valid valid -> valid.revision();
             case Verification.Forged forged ->
-                throw invalid(
-                        field,
-                        "the resume token was not made by this registry",
-                        "pass resume_token unchanged, or begin with the initial state");
+                throw WatchErrors.forgedToken();
             case Verification.OtherQuorum foreign ->
-                throw invalid(
-                        field, "the resume token is from another quorum", "begin with the initial state of this one");
+                throw WatchErrors.tokenOfOtherQuorum();
             case Verification.OtherRequest other ->
-                throw invalid(
-                        field,
-                        "the resume token is from a watch with another filter",
-                        "resume with the same RPC and filter, or begin with the initial state");
+                throw WatchErrors.tokenOfOtherFilter();
         };
     }
 
     /** Waits briefly for the key that signs resume tokens, which a new quorum's first leader creates. */
     private void awaitKey(Deadline deadline) {
         if (deadline.passed()) {
-            throw RegistryException.of(
-                    ErrorCode.NO_LEADER, "no leader has made the quorum's key yet", "try again in a moment");
+            throw WatchErrors.quorumInitializing();
         }
         try {
             TimeUnit.MILLISECONDS.sleep(KEY_POLL_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "ask another node", e);
+            throw WatchErrors.interrupted(e);
         }
     }
 }

@@ -294,15 +294,4 @@ final class Watcher {
         bookmarks.messageSent(System.nanoTime());
         sink.send(message);
     }
-
-    static RegistryException compactedError(long nextRevision, long oldestRevision, long newestRevision) {
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.COMPACTED,
-                        "the changes from revision " + nextRevision + " on are no longer all kept; the oldest kept is "
-                                + oldestRevision,
-                        "begin again with the initial state")
-                .setCurrentRevision(newestRevision)
-                .setLowWatermarkRevision(oldestRevision)
-                .build());
-    }
 }

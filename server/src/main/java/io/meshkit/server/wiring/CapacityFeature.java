@@ -47,7 +47,7 @@ final class CapacityFeature {
                         node.clock(),
                         node.version())
                 .start();
-        node.shutdownStack().add("leader's upkeep", upkeep);
+        node.shutdownStack().add("leader maintenance", upkeep);
         CapacityMetrics.register(node.metrics(), featureContext.replica, liveConfig);
         CapacityRpcHandlers capacity = new CapacityRpcHandlers(
                 featureContext.replica,

@@ -75,6 +75,6 @@ public final class ClientApiWiring {
         if (config.tlsReloadIntervalMs() > 0) {
             node.certificates().start(Duration.ofMillis(config.tlsReloadIntervalMs()));
         }
-        LOG.info("{} of {} serves clients on {}", config.node(), config.clusterName(), config.listen());
+        LOG.info("Node {} of {} serves clients on {}", config.node(), config.clusterName(), config.listen());
     }
 }

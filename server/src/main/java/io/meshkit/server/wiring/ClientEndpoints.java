@@ -83,7 +83,7 @@ final class ClientEndpoints implements AutoCloseable {
         OmniRelayServer server = AdmittedEndpoints.start(builder, featureContext, connectionBurst);
         // Simulates a firewall that drops HTTP/3 packets while a chaos fault asks for it.
         server.dropHttp3(() -> activeFault.refuses("http3"));
-        liveConfig.subscribe("web pages", ServerConfig::corsOrigins, origins -> server.cors(Cors.of(origins)));
+        liveConfig.subscribe("CORS origins", ServerConfig::corsOrigins, origins -> server.cors(Cors.of(origins)));
         liveConfig.subscribe(
                 "timeout of requests over REST",
                 currentConfig -> currentConfig.limits().requestTimeoutMs(),
@@ -136,7 +136,7 @@ final class ClientEndpoints implements AutoCloseable {
     public void close() throws InterruptedException {
         Duration shutdownTimeout = Duration.ofMillis(shutdownTimeoutMs.getAsLong());
         if (!server.shutdown(shutdownTimeout)) {
-            LOG.warn("calls that did not finish within {} were cancelled", shutdownTimeout);
+            LOG.warn("Cancelled the calls that were still running after the shutdown timeout of {} ms", shutdownTimeout.toMillis());
         }
     }
 }

@@ -46,7 +46,7 @@ record ConnectionLimits(int clientSocketsMax, int spare, int dnsSocketsMax) {
     void warnIfBelow(int connectionsMax) {
         if (clientSocketsMax < connectionsMax) {
             LOG.warn(
-                    "this node accepts only {} TCP connections of clients, because the process may open too few files;"
+                    "This node accepts only {} client TCP connections, because its limit on open files is too low;"
                             + " raise that limit (LimitNOFILE, ulimit -n), or lower limits.connections-max",
                     clientSocketsMax);
         }

@@ -22,7 +22,7 @@ final class LeaseFeature {
         try {
             lessor.tick();
         } catch (RuntimeException e) {
-            LOG.error("lease processing failed; will retry", e);
+            LOG.error("Lease processing failed; will retry", e);
         }
     }
 }

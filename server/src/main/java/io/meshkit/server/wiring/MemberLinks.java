@@ -82,7 +82,7 @@ public record MemberLinks(
      */
     private void closeRevokedConnections(RatisReplica replica) {
         for (NodeId node : tls.closeRevokedConnections()) {
-            LOG.warn("the connections to {} were closed: its certificate is no longer valid", node);
+            LOG.warn("Closed the connections to {}, because its certificate is no longer valid", node);
             channels.disconnect(node);
             replica.disconnect(node);
         }

@@ -58,11 +58,11 @@ public record NodeContext(
             LiveConfig liveConfig, String version, CheckedClock clock, ShutdownStack shutdownStack)
             throws ConfigException {
         ServerConfig config = liveConfig.get();
-        shutdownStack.add("changing settings", liveConfig::unregisterAll);
+        shutdownStack.add("settings reload", liveConfig::unregisterAll);
         // Registers the initial-state setting with an empty callback, so that a reload may change it. The new value
         // applies when the node next restarts within this process.
         liveConfig.register(
-                "meaning of an empty data directory",
+                "initial state",
                 ServerConfig::initialState,
                 next -> {},
                 () -> liveConfig.get().initialState());
@@ -78,7 +78,7 @@ public record NodeContext(
                 shutdownStack.add("certificates", new TlsWatcher(clock)),
                 new MetricRegistry(),
                 shutdownStack.add("tracing", Tracing.open(config, version)),
-                shutdownStack.add("scheduler of probes", ProbeScheduler.start(config.node(), clock)),
+                shutdownStack.add("probe scheduler", ProbeScheduler.start(config.node(), clock)),
                 new ActiveFault(liveConfig.value("experiments", ServerConfig::chaosEnabled)::get, System::nanoTime),
                 executor,
                 shutdownStack);
@@ -92,7 +92,7 @@ public record NodeContext(
         AccessFile principals = AccessFile.load(config.accessFile());
         if (!principals.hasAdmin() && config.initialState() == ServerConfig.InitialState.NEW) {
             LOG.warn(
-                    "{} names no administrator: a new registry cannot be used by anybody until it does",
+                    "The access file {} lists no administrator; add a principal with the scope mesh.admin, or a new registry will be unusable",
                     config.accessFile());
         }
         return principals;

@@ -63,7 +63,7 @@ final class ServingStatusMonitor implements AutoCloseable {
             check();
         } catch (RuntimeException e) {
             if (!timer.isShutdown()) {
-                LOG.warn("cannot determine whether this node serves", e);
+                LOG.warn("Failed to update this node's gRPC health status; will retry", e);
             }
         }
     }
@@ -77,7 +77,7 @@ final class ServingStatusMonitor implements AutoCloseable {
         server.health().setStatus(HealthChecks.SERVICE, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
         if (partitioned && !wasPartitioned) {
             LOG.warn(
-                    "no leader has been known for {} ms: clients are asked to connect to another node",
+                    "No leader has been known for {} ms; draining client connections so that clients move to another node",
                     partitionedAfterMs);
             // Send GOAWAY on every connection.
             server.drainConnections(session -> true);

@@ -139,11 +139,7 @@ final class Subscription {
         updateTextBytes();
         if (Math.max(names.size(), forcedNames.size()) > NAMES_MAX
                 || subscribe.stream().anyMatch(name -> name.length() > NAME_LENGTH_MAX)) {
-            throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "a stream may name " + NAMES_MAX + " resources of a type, of " + NAME_LENGTH_MAX
-                            + " characters each",
-                    "subscribe to fewer");
+            throw XdsErrors.subscriptionTooLarge(NAMES_MAX, NAME_LENGTH_MAX);
         }
         // Stop waiting for an ACK: clients do not acknowledge a response that they no longer need.
         awaitingAck = false;

@@ -119,7 +119,7 @@ public final class XdsService implements AutoCloseable {
             freshness.confirm(Deadline.inMs(OPEN_TIMEOUT_MS));
             streams.add(stream);
             if (closed) {
-                throw shuttingDownError();
+                throw XdsErrors.shuttingDown();
             }
         } catch (RegistryException e) {
             stream.fail(e);
@@ -173,8 +173,7 @@ public final class XdsService implements AutoCloseable {
             // serve() rechecks the stream's authorization.
             streams.forEach(XdsStream::serve);
         } else {
-            failAll(RegistryException.of(
-                    ErrorCode.NO_QUORUM, "this node cannot confirm that its services are current", "ask another node"));
+            failAll(XdsErrors.stale());
         }
     }
 
@@ -198,10 +197,6 @@ public final class XdsService implements AutoCloseable {
         streams.remove(stream);
     }
 
-    private static RegistryException shuttingDownError() {
-        return RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "ask another node");
-    }
-
     private void failAll(RegistryException error) {
         streams.forEach(stream -> stream.fail(error));
     }
@@ -209,6 +204,6 @@ public final class XdsService implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        failAll(shuttingDownError());
+        failAll(XdsErrors.shuttingDown());
     }
 }

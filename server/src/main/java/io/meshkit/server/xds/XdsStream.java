@@ -63,7 +63,7 @@ final class XdsStream implements StreamObserver<byte[]> {
             handleRequest(protocol.parseRequest(bytes));
             chargeMemory();
         } catch (InvalidProtocolBufferException e) {
-            fail(RegistryException.of(ErrorCode.INVALID_REQUEST, "not a discovery request", "use version 3 of xDS"));
+            fail(XdsErrors.malformedRequest());
         } catch (RegistryException e) {
             fail(e);
         }
@@ -88,7 +88,7 @@ final class XdsStream implements StreamObserver<byte[]> {
                 service.metrics().recordRejected(type);
                 if (isFirst) {
                     // The reason is not logged, because it may quote the resource. "mesh services status" shows it.
-                    LOG.warn("xDS client {} rejected its {}; see mesh services status", clientName, type.label());
+                    LOG.warn("The xDS client {} rejected (NACK) an update of its {}. For the reason, run: omnirelay mesh services status", clientName, type.label());
                 }
             }
             // Applies the request's resource names to the subscription.
@@ -137,7 +137,7 @@ final class XdsStream implements StreamObserver<byte[]> {
         } catch (RegistryException e) {
             fail(e);
         } catch (RuntimeException e) {
-            LOG.error("the xDS stream of {} failed", clientName, e);
+            LOG.error("Failed to serve the xDS stream of {}; closing it", clientName, e);
             fail(Waits.asRegistryException(e));
         }
     }

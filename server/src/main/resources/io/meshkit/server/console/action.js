@@ -98,7 +98,7 @@ async function carryOut(event) {
     const {result} = answer;
     announce(asks
       ? `Approval ${result.approvalId} is asked for: see Approvals`
-      : `${dialog.change.title}: ${result.changed ? `${dialog.change.done ?? 'done'}, revision ${result.revision}` : 'it was so already'}`);
+      : `${dialog.change.title}: ${result.changed ? `${dialog.change.done ?? 'done'}, revision ${result.revision}` : 'nothing changed'}`);
     close();
     if (!asks) {
       dialog.change.after?.(answer);

@@ -95,7 +95,7 @@ const frame = (view, content) => html`
   </header>
   <main id="content" tabindex="-1">
     ${healthBanner()}
-    ${live.state === 'refused' ? html`<p class="problem">You may not watch the mesh: ${live.problem.message}</p>` : ''}
+    ${live.state === 'refused' ? html`<p class="problem">You do not have permission to watch the mesh: ${live.problem.message}</p>` : ''}
     ${content}
   </main>
   ${dialog()}

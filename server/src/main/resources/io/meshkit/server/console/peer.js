@@ -91,14 +91,14 @@ function since(peer) {
   }
   const turn = history.value?.entries.find(({changes: [change]}) => change?.after?.peer
     && (!change.before || conditionOf(change.before.peer) !== conditionOf(change.after.peer)));
-  return turn ? html`since ${clock(turn.time)}, ${ago(turn.time)}` : html`for longer than its latest changes tell`;
+  return turn ? html`since ${clock(turn.time)}, ${ago(turn.time)}` : html`since before its recent history`;
 }
 
 function lease({lease: held, status}) {
   if (held) {
     return `${held.ttl}, granted ${clock(held.grantedAt)}`;
   }
-  return status === 'left' ? 'ended' : 'none: nobody notices if it falls silent';
+  return status === 'left' ? 'ended' : 'none, so a failure of this peer is not detected';
 }
 
 const health = reported => (reported

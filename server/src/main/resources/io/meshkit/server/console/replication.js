@@ -15,9 +15,9 @@ const EPOCHS_SHOWN = 10;
 
 const STEPS = {
   'writes-stopped': ({to}) => `Writes wait until ${to} has the last change`,
-  'handed-over': ({to}) => `Handed over: writes wait until ${to} has heard of it`,
+  'handed-over': ({to}) => `Handed over: writes wait until ${to} learns that it is the primary`,
   'done': () => 'Done',
-  'aborted': ({from, to}) => `Aborted: ${to} did not catch up in time, and ${from} went on`,
+  'aborted': ({from, to}) => `Aborted: ${to} did not catch up in time, and ${from} remains the primary`,
 };
 
 const isRunning = failover => ['writes-stopped', 'handed-over'].includes(failover?.step);
@@ -34,7 +34,7 @@ const promotion = region => ({
   title: `Promote ${region}`,
   path: `meshkit/replication/regions/${encodeURIComponent(region)}:promote`,
   needsTicket: true,
-  preview: tried => html`<p>Writes pause until ${region} has the last change; then it takes them. Nothing is lost.</p>${preflight(tried)}`,
+  preview: tried => html`<p>Writes pause until ${region} has the last change; then it accepts writes. Nothing is lost.</p>${preflight(tried)}`,
   isPossible: tried => tried.checks.every(each => each.passed),
   done: 'begun',
   command: ['mesh', 'clusters', 'promote', region],
@@ -49,7 +49,7 @@ function fencing(record) {
     title: `${word} writes`,
     path: `meshkit/replication:${word.toLowerCase()}`,
     preview: tried => html`
-      <p>${record.fenced ? 'Clients can write again.' : 'No region takes writes of replicated records until you unfence. Leases go on.'}</p>
+      <p>${record.fenced ? 'Clients can write again.' : 'No region accepts writes to replicated records until you unfence. Leases are not affected.'}</p>
       ${sides(record, tried.replication)}`,
     command: ['mesh', 'replication', word.toLowerCase()],
   };
@@ -87,7 +87,7 @@ const warnings = ({own, regions, drift}) => [
     !reachable && `${region} does not answer: ${problem}`,
     state?.trouble && `${region}: ${state.trouble}`,
     state?.role === 'invalidated' && html`${region} is invalidated, with ${plural(state.lostRecords, 'change')} that the primary lacks.
-      To save what is lost and follow again: <code>${shell(['omnirelay', 'mesh', 'replication', 'rejoin', region])}</code>`,
+      To save those changes and resume replication: <code>${shell(['omnirelay', 'mesh', 'replication', 'rejoin', region])}</code>`,
   ]),
   ...drift.map(each => `Drift: ${each}`),
 ].filter(Boolean).map(each => html`<p class="problem long">${each}</p>`);
@@ -143,7 +143,7 @@ function wayToPrimary({own, regions}) {
   const isSilent = regions.some(each => each.region === region && !each.reachable);
   return html`
     ${elsewhere({region, nodes: own.replication.regions.find(each => each.name === region)?.nodes ?? []})}
-    ${isSilent && own.role === 'follower' ? html`<p>If ${region} is gone, this tells what taking over would lose:
+    ${isSilent && own.role === 'follower' ? html`<p>If ${region} is lost, this command shows what a forced failover would lose:
       <code>${shell(['omnirelay', 'mesh', 'clusters', 'promote', own.region, '--force', '--dry-run', '--reason', 'WHY', '--ticket', 'TICKET'])}</code></p>` : ''}`;
 }
 
@@ -151,7 +151,7 @@ function content(found) {
   const {own, regions} = found;
   const record = own.replication;
   if (!own.region) {
-    return html`<p>This quorum takes part in no replication.</p>
+    return html`<p>Replication is not configured for this quorum.</p>
       <p class="soft"><code>omnirelay mesh replication start NAME</code> makes it the first region.</p>`;
   }
   const decides = own.role === 'primary' && !isRunning(record.failover);

@@ -144,7 +144,7 @@ function verdict(service, all) {
   const reasons = [...Map.groupBy(instances, each => (each.down ? reasonOf(each.down) : each.leftOut || 'in a subset with weight 0'))]
       .map(([reason, some]) => `${reason} (${plural(some.length, 'instance')})`);
   return html`<p class="problem"><b>This service gets no traffic.</b>
-    ${instances.length ? `Every instance is left out: ${reasons.join(', ')}.` : `No peer has ${selection(service)}.`}
+    ${instances.length ? `Every instance is excluded: ${reasons.join(', ')}.` : `No peer has ${selection(service)}.`}
     ${instances.some(each => each.leftOut === 'suspect') ? 'As a last resort, xDS clients still call the suspect instances.' : ''}</p>`;
 }
 

@@ -17,7 +17,7 @@ const REASONS = {
   timeout: 'The connection took too long',
   alpn: 'The server speaks QUIC but not HTTP/3',
   tls: 'The handshake failed',
-  policy: 'The client\'s settings name no HTTPS port',
+  policy: 'The client\'s settings have no HTTPS port',
   unavailable: 'The client has no QUIC library',
   failed: 'Something else; see the client\'s log',
 };

@@ -71,7 +71,7 @@ class AccessFileTest {
                         "access.yaml",
                         "principals: [{name: '" + name + "', scopes: [mesh.read], token-sha256: " + ADMIN_HASH + "}]"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("begin with none of");
+                .hasMessageContaining("must not start with any of");
     }
 
     @Test
@@ -79,7 +79,7 @@ class AccessFileTest {
         assertThatThrownBy(() -> AccessFile.parse("access.yaml", "principals: [{name: a, scopes: [mesh.all]}]"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("spiffe or token-sha256 must be given")
-                .hasMessageContaining("'mesh.all' is none of [mesh.observe, mesh.read, mesh.operate, mesh.admin]");
+                .hasMessageContaining("'mesh.all' is not one of [mesh.observe, mesh.read, mesh.operate, mesh.admin]");
         assertThatThrownBy(() -> AccessFile.parse("access.yaml", "principals: [{name: a, token: mkr_x}]"))
                 .hasMessageContaining("no such key");
         assertThatThrownBy(() -> AccessFile.parse(
@@ -95,6 +95,6 @@ class AccessFileTest {
     @Test
     void parse_scopesLeftOut_isRefused() {
         assertThatThrownBy(() -> AccessFile.parse("access.yaml", "principals: [{name: a, spiffe: 'spiffe://c/x'}]"))
-                .hasMessageContaining("scopes must name at least one");
+                .hasMessageContaining("scopes must include at least one");
     }
 }

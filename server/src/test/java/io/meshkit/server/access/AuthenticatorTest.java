@@ -157,7 +157,7 @@ class AuthenticatorTest {
                 "mesh.read | SCOPE_READ | none",
                 "Mesh.Read;mesh.observe | SCOPE_READ | none",
                 "mesh.observe, mesh.read | SCOPE_OBSERVE | none",
-                "mesh.observe | SCOPE_READ | narrows the call to mesh.observe",
+                "mesh.observe | SCOPE_READ | limits the call to mesh.observe",
                 "mesh.operate | SCOPE_READ | does not hold",
                 "mesh.read mesh.admin | SCOPE_READ | does not hold",
                 "everything | SCOPE_READ | does not hold",

@@ -141,7 +141,7 @@ class DenialRecorderTest {
             boolean known = i % 2 == 0;
             deny(
                     known ? ErrorCode.FORBIDDEN : ErrorCode.UNAUTHENTICATED,
-                    known ? "actor-" + i % 1_000 : "somebody unknown",
+                    known ? "actor-" + i % 1_000 : "unknown caller",
                     "verb-" + i % 97);
         }
         recorder.flush(1_000);

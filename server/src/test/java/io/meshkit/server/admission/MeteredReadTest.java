@@ -54,6 +54,6 @@ class MeteredReadTest {
 
         assertThat(admit("pay", CallKind.SCAN).takeTurn(600_000)).isNotDone();
 
-        assertThatThrownBy(() -> read.chargeRead(MIB)).hasMessageContaining("ran out of time after 101 MiB");
+        assertThatThrownBy(() -> read.chargeRead(MIB)).hasMessageContaining("timed out after scanning 101 MiB");
     }
 }

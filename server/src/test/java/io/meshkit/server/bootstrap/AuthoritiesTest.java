@@ -83,8 +83,8 @@ class AuthoritiesTest {
 
         assertThat(refusal(() -> step(Step.STEP_ISSUE, next))).contains("do not trust");
         step(Step.STEP_TRUST, next);
-        assertThat(refusal(() -> step(Step.STEP_RETIRE, next))).contains("do not issue with");
-        assertThat(refusal(() -> step(Step.STEP_TRUST, successor(2)))).contains("has overtaken");
+        assertThat(refusal(() -> step(Step.STEP_RETIRE, next))).contains("do not have the key of");
+        assertThat(refusal(() -> step(Step.STEP_TRUST, successor(2)))).contains("has superseded");
         step(Step.STEP_ISSUE, next);
         awaitCertificatesOf(next);
         Await.every(50).until(() -> step(Step.STEP_RETIRE, next).getWaitingForCount() == 0);

@@ -206,7 +206,7 @@ class MemberJoinsTest {
         RegistryException refused = refusal(() -> join("node/node-1"));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.ALREADY_EXISTS);
-        assertThat(refused).hasMessageContaining("is a member of the quorum already");
+        assertThat(refused).hasMessageContaining("is already a member of the quorum");
     }
 
     @Test
@@ -262,13 +262,13 @@ class MemberJoinsTest {
         String client = clientCa.root().certificatePem();
 
         Files.writeString(clients, client + member);
-        assertThat(refusal(authority::signingKey)).hasMessageContaining("could create administrators");
+        assertThat(refusal(authority::signingKey)).hasMessageContaining("tls.client.ca contains the member CA");
         Files.writeString(clients, client);
         Files.writeString(members, client);
-        assertThat(refusal(authority::signingKey)).hasMessageContaining("does not trust its own member CA");
+        assertThat(refusal(authority::signingKey)).hasMessageContaining("tls.raft.ca lacks the member CA");
         Files.writeString(members, client + member);
         Files.writeString(servers, client);
-        assertThat(refusal(authority::signingKey)).hasMessageContaining("does not give clients");
+        assertThat(refusal(authority::signingKey)).hasMessageContaining("server-trust lacks the member CA");
         Files.writeString(servers, client + member);
         assertThat(authority.signingKey().pem()).isEqualTo(member);
     }
@@ -285,7 +285,7 @@ class MemberJoinsTest {
         RegistryException refused = refusal(() -> minter.preprocess(request, caller(NODE4, "mtls", "4a")));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.FORBIDDEN);
-        assertThat(refused).hasMessageContaining("is the name of a member of the quorum");
+        assertThat(refused).hasMessageContaining("identifies a quorum member");
         Instant now = Instant.now();
         X509Certificate shown = memberCa.certify(
                 keys.getPublic(),

@@ -28,7 +28,7 @@ class SignatureChecksTest {
         assertThat(issuer.signingKey().authority()).isSameAs(loaded);
 
         SecretFiles.write(key, second.privateKeyPem());
-        assertThatThrownBy(issuer::signingKey).hasMessageContaining("cannot use its issuing key");
+        assertThatThrownBy(issuer::signingKey).hasMessageContaining("failed to load its issuing key");
 
         SecretFiles.write(certificate, second.certificatePem());
         assertThat(issuer.signingKey().authority().root().certificate()).isEqualTo(second.certificate());

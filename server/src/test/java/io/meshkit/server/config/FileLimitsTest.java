@@ -25,6 +25,6 @@ class FileLimitsTest {
     void variableThatDoublesInEachLine_isAProblem() {
         EnvironmentFile.parse(".env", "A=x\n" + "A=$A$A\n".repeat(60), Map.of(), problems, new ArrayList<>());
 
-        assertThat(problems).singleElement().asString().contains(".env:23", "the references expand");
+        assertThat(problems).singleElement().asString().contains(".env:23", "the variable references expand");
     }
 }

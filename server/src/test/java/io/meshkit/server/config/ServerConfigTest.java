@@ -165,7 +165,7 @@ class ServerConfigTest {
             assertThat(problems(setting.key() + "=" + outside))
                     .as("%s = %d", setting.key(), outside)
                     .anyMatch(
-                            problem -> problem.startsWith("--set: " + setting.key()) && problem.contains("not within"));
+                            problem -> problem.startsWith("--set: " + setting.key()) && problem.contains("not between"));
         }
     }
 
@@ -225,7 +225,7 @@ class ServerConfigTest {
 
         assertThat(failure(document, Map.of(), List.of()).problems())
                 .containsExactly(
-                        "registry.yaml:9: log.level: 'loud' is none of error, warn, info, debug, trace",
+                        "registry.yaml:9: log.level: 'loud' is not one of error, warn, info, debug, trace",
                         "registry.yaml:10: limits.request-bytes-max: 'many' is not a whole number of bytes");
     }
 

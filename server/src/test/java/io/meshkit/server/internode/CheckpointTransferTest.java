@@ -112,8 +112,8 @@ class CheckpointTransferTest {
         assertThatThrownBy(() -> new CheckpointReceiver(directory, moreThanThereIs)
                         .receive(parts("f", "rows").iterator()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no room");
-        assertRefused(changed(0, CheckpointTransferTest::withMoreThanFits), "no room");
+                .hasMessageContaining("not enough disk space");
+        assertRefused(changed(0, CheckpointTransferTest::withMoreThanFits), "not enough disk space");
         assertThat(directory).isEmptyDirectory();
     }
 
@@ -134,7 +134,7 @@ class CheckpointTransferTest {
 
     @Test
     void receive_partOfAnotherVersion_isRefused() {
-        assertRefused(List.of(CheckpointPart.getDefaultInstance()), "does not know");
+        assertRefused(List.of(CheckpointPart.getDefaultInstance()), "does not support");
     }
 
     @Test

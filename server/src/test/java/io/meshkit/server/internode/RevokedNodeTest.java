@@ -161,7 +161,7 @@ class RevokedNodeTest {
 
         atServer.note("node-2", State.REMOVED);
 
-        assertThat(refusal()).hasMessageContaining("node-2 is no member of this quorum");
+        assertThat(refusal()).hasMessageContaining("node-2 is not a member of this quorum");
     }
 
     @Test

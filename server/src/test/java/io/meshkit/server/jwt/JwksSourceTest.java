@@ -83,7 +83,7 @@ class JwksSourceTest {
                 .containsExactly(ISSUER.ec.toPublicJWK());
         assertThatThrownBy(() -> read(new JWKSet(List.of(secret, short1024)).toString(false)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("has no RSA key of 2048 bits");
+                .hasMessageContaining("has no RSA key of at least 2048 bits");
     }
 
     @Test
@@ -164,9 +164,9 @@ class JwksSourceTest {
             answer(exchange, status.getFirst(), new byte[status.getFirst() == 200 ? JwksSource.BYTES_MAX + 1 : 0]);
         });
         JwtKeys.Source source = JwksSource.url(url, ca(authority));
-        assertThatThrownBy(source::fetch).hasMessageContaining("answers 302");
+        assertThatThrownBy(source::fetch).hasMessageContaining("HTTP status 302");
         status.set(0, 500);
-        assertThatThrownBy(source::fetch).hasMessageContaining("answers 500");
+        assertThatThrownBy(source::fetch).hasMessageContaining("HTTP status 500");
         status.set(0, 200);
         assertThatThrownBy(source::fetch).isInstanceOf(IOException.class).hasMessageContaining("cannot be read");
     }

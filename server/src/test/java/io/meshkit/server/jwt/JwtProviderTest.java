@@ -176,7 +176,7 @@ class JwtProviderTest {
                         .name())
                 .isEqualTo("jwt:alice");
         assertThat(refusal(ISSUER.token(claims -> claims.claim("scope", "mesh.everything")), Scope.SCOPE_OBSERVE))
-                .hasMessageContaining("scopes that the registry does not have");
+                .hasMessageContaining("scopes in the JWT are unknown");
     }
 
     @Test
@@ -234,26 +234,26 @@ class JwtProviderTest {
                         "expired",
                         ISSUER.token(c -> c.expirationTime(new Date(Issuer.NOW_MS - SKEW_MS))),
                         "has expired"),
-                Arguments.of("no expiry", ISSUER.token(c -> c.expirationTime(null)), "never expires"),
+                Arguments.of("no expiry", ISSUER.token(c -> c.expirationTime(null)), "has no expiration time"),
                 Arguments.of(
-                        "expiry that overflows", ISSUER.token(c -> c.claim("exp", Long.MIN_VALUE / 1_000)), "expire"),
+                        "expiry that overflows", ISSUER.token(c -> c.claim("exp", Long.MIN_VALUE / 1_000)), "has expired|no expiration"),
                 Arguments.of(
                         "not yet valid",
                         ISSUER.token(c -> c.notBeforeTime(new Date(Issuer.NOW_MS + SKEW_MS + 1_000))),
-                        "does not hold yet"),
-                Arguments.of("another's signature", ofStranger.serialize(), "signature does not hold"),
+                        "is not valid yet"),
+                Arguments.of("another's signature", ofStranger.serialize(), "signature is not valid"),
                 Arguments.of(
                         "changed claims",
                         changed(good, 1, header(claims.toString().replace("alice", "root"))),
                         "signature"),
                 Arguments.of("changed signature", changed(good, 2, flipped(good.split("\\.")[2])), "signature"),
-                Arguments.of("no signature", changed(good, 2, ""), "signature does not hold|no well-formed"),
+                Arguments.of("no signature", changed(good, 2, ""), "signature is not valid|not a well-formed"),
                 Arguments.of("alg none", new PlainJWT(claims).serialize(), "is not signed"),
                 Arguments.of(
                         "alg none with the signature of a good one",
                         changed(good, 0, header("{\"alg\":\"none\"}")),
-                        "no well-formed|is not signed"),
-                Arguments.of("alg nOnE", changed(good, 0, header("{\"alg\":\"nOnE\"}")), "no well-formed|algorithm"),
+                        "not a well-formed|is not signed"),
+                Arguments.of("alg nOnE", changed(good, 0, header("{\"alg\":\"nOnE\"}")), "not a well-formed|algorithm"),
                 Arguments.of(
                         "HS256 by the public key", Issuer.sign(hmac, claims, new MACSigner(publicKey)), "algorithm"),
                 Arguments.of(
@@ -271,7 +271,7 @@ class JwtProviderTest {
                                         .build(),
                                 claims,
                                 new RSASSASigner(STRANGER.rsa)),
-                        "not among those of the issuer"),
+                        "not in the issuer's key set"),
                 Arguments.of(
                         "kid of a key of another kind",
                         Issuer.sign(
@@ -280,7 +280,7 @@ class JwtProviderTest {
                                         .build(),
                                 claims,
                                 new RSASSASigner(ISSUER.rsa)),
-                        "not among those of the issuer"),
+                        "not in the issuer's key set"),
                 Arguments.of(
                         "critical header of which nothing is known",
                         Issuer.sign(
@@ -291,7 +291,7 @@ class JwtProviderTest {
                                         .build(),
                                 claims,
                                 new RSASSASigner(ISSUER.rsa)),
-                        "signature does not hold"),
+                        "signature is not valid"),
                 Arguments.of(
                         "another type",
                         Issuer.sign(
@@ -300,7 +300,7 @@ class JwtProviderTest {
                                         .build(),
                                 claims,
                                 new RSASSASigner(ISSUER.rsa)),
-                        "type that is no credential"),
+                        "is not accepted for authentication"),
                 Arguments.of("wrong audience", ISSUER.token(c -> c.audience("https://shop.test")), "another audience"),
                 Arguments.of("no audience", ISSUER.token(c -> c.audience((String) null)), "another audience"),
                 Arguments.of(
@@ -309,13 +309,13 @@ class JwtProviderTest {
                         "another audience"),
                 Arguments.of("wrong issuer", ISSUER.token(c -> c.issuer(Issuer.NAME + "/")), "another issuer"),
                 Arguments.of("no issuer", ISSUER.token(c -> c.issuer(null)), "another issuer"),
-                Arguments.of("no subject", ISSUER.token(c -> c.subject(null)), "names no principal"),
-                Arguments.of("subject with spaces", ISSUER.token(c -> c.subject("alice root")), "names no principal"),
-                Arguments.of("subject that is no text", ISSUER.token(c -> c.claim("sub", Map.of("a", "b"))), "no "),
+                Arguments.of("no subject", ISSUER.token(c -> c.subject(null)), "not a valid principal"),
+                Arguments.of("subject with spaces", ISSUER.token(c -> c.subject("alice root")), "not a valid principal"),
+                Arguments.of("subject that is no text", ISSUER.token(c -> c.claim("sub", Map.of("a", "b"))), "not a valid principal|not a well-formed"),
                 Arguments.of(
                         "subject that is too long",
                         ISSUER.token(c -> c.subject("a".repeat(256))),
-                        "names no principal"),
+                        "not a valid principal"),
                 Arguments.of(
                         "too many groups",
                         ISSUER.token(c -> c.claim(
@@ -324,11 +324,11 @@ class JwtProviderTest {
                         "40 groups"),
                 Arguments.of(
                         "oversized", ISSUER.token(c -> c.claim("x", "y".repeat(BYTES_MAX))), "more than 4096 bytes"),
-                Arguments.of("deep", header("{\"alg\":" + "[".repeat(2_500)) + ".e30.AA", "no well-formed"),
+                Arguments.of("deep", header("{\"alg\":" + "[".repeat(2_500)) + ".e30.AA", "not a well-formed"),
                 Arguments.of("encrypted", encrypted.serialize(), "is encrypted"),
                 Arguments.of("claims that are no JSON", changed(good, 1, header("no json")), "signature"),
-                Arguments.of("two parts", "eyJhbGciOiJSUzI1NiJ9.e30", "no well-formed"),
-                Arguments.of("not base64", "ey$$.ey$$.$$", "no well-formed"));
+                Arguments.of("two parts", "eyJhbGciOiJSUzI1NiJ9.e30", "not a well-formed"),
+                Arguments.of("not base64", "ey$$.ey$$.$$", "not a well-formed"));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -46,6 +46,6 @@ class BackgroundAppenderTest {
         assertThat(written)
                 .hasSize(BackgroundAppender.QUEUED_MAX + 1)
                 .startsWith("line 0", "line 1")
-                .endsWith("7 lines were dropped, because the log could not be written in time");
+                .endsWith("Dropped 7 log lines, because the log could not be written in time");
     }
 }

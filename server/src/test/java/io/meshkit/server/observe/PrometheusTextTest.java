@@ -34,7 +34,7 @@ class PrometheusTextTest {
         registry.register("meshkit_follower_read_rounds_total", (Gauge<Number>) () -> 3);
 
         assertThat(text(Map.of()))
-                .startsWith("# HELP meshkit_follower_read_rounds_total Rounds in which ")
+                .startsWith("# HELP meshkit_follower_read_rounds_total Read index requests ")
                 .endsWith("# TYPE meshkit_follower_read_rounds_total counter\nmeshkit_follower_read_rounds_total 3\n");
     }
 

@@ -55,10 +55,10 @@ class RateLimitingAppenderTest {
                 .hasSize(RateLimitingAppender.BURST + 2)
                 .endsWith(
                         "the disk is full 1",
-                        "590 similar lines were left out within a minute; the last was: cannot resolve, attempt 600");
+                        "Suppressed 590 similar lines within a minute; the last was: cannot resolve, attempt 600");
 
         log(Level.WARN, "cannot resolve, attempt", 600);
-        assertThat(minute()).singleElement().asString().startsWith("600 similar lines");
+        assertThat(minute()).singleElement().asString().startsWith("Suppressed 600 similar lines");
         assertThat(minute()).isEmpty();
 
         log(Level.WARN, "cannot resolve, attempt", 1);
@@ -116,6 +116,6 @@ class RateLimitingAppenderTest {
     void stop_writesTheOpenSummaries() {
         log(Level.ERROR, "failed", RateLimitingAppender.BURST + 3);
         lines.stop();
-        assertThat(written.list.getLast().getFormattedMessage()).startsWith("3 similar lines");
+        assertThat(written.list.getLast().getFormattedMessage()).startsWith("Suppressed 3 similar lines");
     }
 }

@@ -41,9 +41,9 @@ class GrantValidatorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "CordnPeer, did you mean CordonPeer?",
-        "cordonPeer, did you mean CordonPeer?",
-        "Frobnicate, 'use an RPC name from the API reference, for example CordonPeer'"
+        "CordnPeer, Did you mean CordonPeer?",
+        "cordonPeer, Did you mean CordonPeer?",
+        "Frobnicate, 'Use an RPC name from the API reference, for example CordonPeer.'"
     })
     void verbThatDoesNotExist_isRefused_withTheOneThatIsLikeIt(String verb, String hint) {
         assertThat(refusal(grant(binding().addVerbs(verb))).detail().getHint()).isEqualTo(hint);
@@ -63,9 +63,9 @@ class GrantValidatorTest {
         assertThat(refusal(grant(binding().setRole("mesh.read").addVerbs("CordonPeer"))))
                 .hasMessageContaining("mesh.read does not include CordonPeer");
         assertThat(refusal(grant(binding().addVerbs("CordonPeer").addNamespaces("pay"))))
-                .hasMessageContaining("the records of CordonPeer have no namespace: shards have");
+                .hasMessageContaining("the records of CordonPeer have no namespace");
         assertThat(refusal(grant(binding().addVerbs("AssignShard").addClusters("eu"))))
-                .hasMessageContaining("the records of AssignShard have no cluster: peers have");
+                .hasMessageContaining("the records of AssignShard have no cluster");
         mint(grant(binding().addVerbs("CordonPeer").addVerbs("AssignShard").addNamespaces("pay")));
         mint(grant(binding().addVerbs("Transact").addNamespaces("pay")));
         mint(grant(binding().addVerbs("CordonPeer").addClusters("eu")));

@@ -148,10 +148,10 @@ class ScrubberTest {
 
     @Test
     void unknownScrub_isNotFound() {
-        assertThatThrownBy(() -> ended(0)).hasMessageContaining("no scrub since it started");
+        assertThatThrownBy(() -> ended(0)).hasMessageContaining("not run a scrub since it started");
         long id = scrubber.request();
-        assertThatThrownBy(() -> ended(id - 1)).hasMessageContaining("no scrub " + (id - 1));
-        assertThatThrownBy(() -> ended(id + 1)).hasMessageContaining("no scrub " + (id + 1));
+        assertThatThrownBy(() -> ended(id - 1)).hasMessageContaining("not run scrub " + (id - 1));
+        assertThatThrownBy(() -> ended(id + 1)).hasMessageContaining("not run scrub " + (id + 1));
     }
 
     private Scrub ended(long id) {

@@ -296,8 +296,8 @@ class WatchHubTest {
         String token = sink.token();
         String forged = token.substring(0, token.length() - 2) + (token.endsWith("AA") ? "BB" : "AA");
 
-        assertThat(refusal(() -> node.watch(resume(forged))).getMessage()).contains("not made by this registry");
-        assertThat(refusal(() -> node.watch(resume("%%%"))).getMessage()).contains("not made by this registry");
+        assertThat(refusal(() -> node.watch(resume(forged))).getMessage()).contains("not issued by this registry");
+        assertThat(refusal(() -> node.watch(resume("%%%"))).getMessage()).contains("not issued by this registry");
         assertThat(refusal(() -> node.watch(resume("A".repeat(10_000)))).code()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(refusal(() -> node.watch(WatchShardsRequest.newBuilder()
                                 .setWatch(WatchOptions.newBuilder().setResumeToken(token))

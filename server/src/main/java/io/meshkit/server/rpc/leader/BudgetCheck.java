@@ -120,13 +120,7 @@ public final class BudgetCheck {
             return Optional.empty();
         }
         return Optional.of(CommandOutcome.newBuilder()
-                .setRejection(RegistryException.detail(
-                                ErrorCode.OVERLOADED,
-                                "the large responses that are stored for this principal's retries have exceeded "
-                                        + STORED_BYTES_MAX + " bytes in this hour",
-                                "stop repeating mutations that change nothing. The responses take far less space after:"
-                                        + " omnirelay quorum upgrade finalize")
-                        .setRetryDelay(RegistryException.millis(HOUR_MS - nowMs % HOUR_MS)))
+                .setRejection(LeaderErrors.storedResponsesExceeded(principal, STORED_BYTES_MAX, HOUR_MS - nowMs % HOUR_MS))
                 .build());
     }
 }

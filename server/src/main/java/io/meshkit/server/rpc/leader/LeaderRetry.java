@@ -62,18 +62,13 @@ public final class LeaderRetry {
          */
         public <T> T await(CompletableFuture<T> response) {
             CompletableFuture<T> result = response.copy();
-            Runnable giveUp = () -> result.completeExceptionally(leaderChanged());
+            Runnable giveUp = () -> result.completeExceptionally(LeaderErrors.leaderChanged());
             try (LeaderEvents.Registration registration = events.onChange(giveUp)) {
                 if (!events.leader().equals(Optional.of(leader))) {
                     giveUp.run();
                 }
                 return Waits.await(result, deadline);
             }
-        }
-
-        private static RegistryException leaderChanged() {
-            return RegistryException.of(
-                    ErrorCode.LEADERSHIP_LOST, "the leader changed before it answered", Waits.RETRY_HINT);
         }
     }
 
@@ -102,7 +97,7 @@ public final class LeaderRetry {
                     failure = e;
                 }
             } else {
-                failure = noLeader();
+                failure = LeaderErrors.noLeader();
             }
             if (failure.detail().getApplied() == Applied.APPLIED_UNKNOWN) {
                 ambiguousFailure = failure;
@@ -132,15 +127,6 @@ public final class LeaderRetry {
     private static boolean mayRetry(RegistryException e) {
         ErrorCode code = e.code();
         return code == ErrorCode.NO_LEADER || code == ErrorCode.NO_QUORUM || code == ErrorCode.LEADERSHIP_LOST;
-    }
-
-    private static RegistryException noLeader() {
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.NO_LEADER,
-                        "no leader is known",
-                        "a majority of the members must run and reach each other; see: omnirelay quorum status")
-                .setRetryDelay(RegistryException.millis(500))
-                .build());
     }
 
     /** Waits for the event, and returns false on a timeout or an interrupt. */

@@ -104,7 +104,7 @@ public final class QuorumStatus {
             throw new IllegalStateException(DiskReports.describe(replica.self(), disks.ownReport()));
         }
         if (!isAlive()) {
-            throw new IllegalStateException("it leads, but applies nothing");
+            throw new IllegalStateException("this node is the leader, but has stopped applying log entries");
         }
     }
 

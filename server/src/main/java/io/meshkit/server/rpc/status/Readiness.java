@@ -92,10 +92,9 @@ public final class Readiness {
         Optional<String> problem = diskProblem();
         if (problem.isPresent()) {
             throw RegistryException.of(
-                    ErrorCode.NO_QUORUM,
-                    problem.get(),
-                    (replica.membership().voters().size() > 1 ? "use another node; " : "")
-                            + "see: omnirelay quorum status");
+                ErrorCode.NO_QUORUM,
+                problem.get(),
+                (replica.membership().voters().size() > 1 ? "Use another node. " : "") + "For details, run: omnirelay quorum status");
         }
         if (draining) {
             throw refusal(ErrorCode.NO_QUORUM, "this node is stopping");
@@ -110,7 +109,7 @@ public final class Readiness {
         return RegistryException.of(
                 code,
                 message,
-                "use another node; a majority of the members must run and reach each other; see: omnirelay quorum status");
+                "Use another node, and check that a majority of the members are running and can reach each other: omnirelay quorum status");
     }
 
     public boolean isReady() {

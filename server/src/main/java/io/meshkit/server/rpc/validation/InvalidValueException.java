@@ -41,42 +41,42 @@ final class InvalidValueException extends RuntimeException {
                 "is not a valid timestamp: seconds is " + time.getSeconds() + " and nanos is " + time.getNanos();
         long seconds = time.getSeconds();
         if (Timestamps.isValid(seconds, 0)) {
-            return invalid(problem, "nanos is the fraction of a second, from 0 to 999999999");
+            return invalid(problem, "Set nanos to the fraction of a second, from 0 to 999999999.");
         }
         if (seconds < 0) {
             return invalid(
-                    problem, "give seconds since 1970 for a time in the years 1 to 9999, or leave the field out");
+                    problem, "Specify seconds since 1970 for a time in the years 1 to 9999, or omit the field.");
         }
         // Guess from the magnitude which unit the client used by mistake.
         String unit = seconds < 1e14 ? "milliseconds" : seconds < 1e17 ? "microseconds" : "nanoseconds";
         return invalid(
                 problem + ", which is after the year 9999",
-                "the seconds look like " + unit + "; convert them to seconds since 1970, or leave the field out");
+                "The seconds look like " + unit + "; convert them to seconds since 1970, or omit the field.");
     }
 
     static InvalidValueException of(Duration duration) {
         return invalid(
                 "is not a valid duration: seconds is " + duration.getSeconds() + " and nanos is " + duration.getNanos(),
-                "give at most 10,000 years in seconds, and in nanos only the fraction of a second, with the same sign");
+                "Specify at most 10,000 years in seconds, and in nanos only the fraction of a second, with the same sign.");
     }
 
     static InvalidValueException of(EnumValueDescriptor unknownValue) {
         return invalid(
                 "is unknown: " + unknownValue.getType().getName() + " has no value " + unknownValue.getNumber(),
-                "use one of "
+                "Use one of "
                         + unknownValue.getType().getValues().stream()
                                 .map(EnumValueDescriptor::getName)
                                 .collect(Collectors.joining(", "))
-                        + ", or upgrade the registry if the client is newer");
+                        + ", or upgrade the registry if the client is newer.");
     }
 
     static InvalidValueException notFinite(double number) {
-        return invalid("holds the number " + number, "JSON has finite numbers only; give it as a string");
+        return invalid("contains the non-finite number " + number, "JSON supports only finite numbers. Send the value as a string.");
     }
 
     /** For a {@code google.protobuf.Value} that has none of its fields set. */
     static InvalidValueException withoutKind() {
-        return invalid("holds a value without a kind", "set one of its fields, or use null");
+        return invalid("contains a google.protobuf.Value with no field set", "Set one of its fields, or use null.");
     }
 
     /** For a JSON document that is nested too deeply. Each JSON level takes three nested protobuf messages. */
@@ -84,14 +84,14 @@ final class InvalidValueException extends RuntimeException {
         return new InvalidValueException(
                 ErrorCode.LIMIT_EXCEEDED,
                 "is more than " + MessageNesting.DOCUMENT_MESSAGES_MAX / 3 + " levels deep",
-                "nest less, or store it as a text document");
+                "Reduce the nesting, or store it as a text document.");
     }
 
     static InvalidValueException tooDeepToRestore() {
         return new InvalidValueException(
                 ErrorCode.LIMIT_EXCEEDED,
                 "is nested too deeply to be written to the log",
-                "restore the backup with the omnirelay command of the registry's version");
+                "Restore the backup with an omnirelay CLI of the same version as the registry.");
     }
 
     /** Adds the name of the enclosing field, or the key in the enclosing map. */

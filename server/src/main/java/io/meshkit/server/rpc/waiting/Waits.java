@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class Waits {
     /** The hint for errors after which the call may be retried. It suits both reads and mutations. */
-    public static final String RETRY_HINT = "retry, with the same request id if the call was a mutation";
+    public static final String RETRY_HINT = "Retry, with the same request id if the call was a mutation.";
 
     private Waits() {}
 
@@ -38,9 +38,9 @@ public final class Waits {
                     ? waiter.get()
                     : waiter.get(Math.max(1, deadline.remainingMs()), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw deadlineExceeded("no answer within the deadline");
+            throw deadlineExceeded("the request did not complete within its deadline");
         } catch (CancellationException e) {
-            throw deadlineExceeded(deadline.passed() ? "no answer within the deadline" : "the caller has disconnected");
+            throw deadlineExceeded(deadline.passed() ? "the request did not complete within its deadline" : "the caller has disconnected");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw deadlineExceeded("the node is shutting down");
@@ -75,12 +75,16 @@ public final class Waits {
         }
         if (CorruptionException.findIn(cause).isPresent()) {
             return RegistryException.of(
-                    ErrorCode.CORRUPTION,
-                    "This node's data is corrupted, and it has stopped serving",
-                    "Use another node. See: omnirelay quorum status",
-                    cause);
+                ErrorCode.CORRUPTION,
+                "this node's data is corrupted, and it has stopped serving",
+                "Use another node. For details, run: omnirelay quorum status",
+                cause);
         }
-        return RegistryException.of(ErrorCode.INTERNAL, "The request failed unexpectedly", "See the node's log", cause);
+        return RegistryException.of(
+                ErrorCode.INTERNAL,
+                "the request failed unexpectedly",
+                "See the node's log.",
+                cause);
     }
 
     /** Returns true if the gRPC context's own deadline is no later than {@code deadline}, to the millisecond. */

@@ -101,7 +101,7 @@ class RequestValidatorTest {
                 Arguments.of(register(Peer.newBuilder().setStatusValue(99).build()), "peer.status", "STATUS_ALIVE"),
                 Arguments.of(ListPeersRequest.newBuilder().addStatusesValue(-1).build(), "statuses[0]", "no value -1"),
                 Arguments.of(put(list), "document.a[1]", "finite"),
-                Arguments.of(put(Value.getDefaultInstance()), "document.a", "without a kind"),
+                Arguments.of(put(Value.getDefaultInstance()), "document.a", "with no field set"),
                 Arguments.of(put(nested(31)), "document" + ".a".repeat(31), "31 levels"));
     }
 

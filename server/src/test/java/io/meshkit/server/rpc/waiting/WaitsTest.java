@@ -20,7 +20,7 @@ class WaitsTest {
         try (Context.CancellableContext call =
                 Context.ROOT.withDeadlineAfter(callersMs, TimeUnit.MILLISECONDS, timer)) {
             assertThatThrownBy(() -> call.call(() -> Waits.await(new CompletableFuture<>(), Deadline.ofCall(nodesMs))))
-                    .hasMessageContaining("no answer within the deadline");
+                    .hasMessageContaining("did not complete within its deadline");
         } finally {
             timer.shutdownNow();
         }

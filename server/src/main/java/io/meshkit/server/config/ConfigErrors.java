@@ -1,0 +1,163 @@
+package io.meshkit.server.config;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Collection;
+
+/** Creates the errors in a server configuration. Most are lines that one {@link ConfigException} lists together. */
+final class ConfigErrors {
+    private ConfigErrors() {}
+
+    // Files and flags
+
+    static ConfigException fileNotFound(Path file) {
+        return new ConfigException(List.of(
+                file + ": no such file"));
+    }
+
+    static ConfigException fileUnreadable(Path file, IOException cause) {
+        return new ConfigException(List.of(
+                file + ": cannot be read: " + cause.getMessage()));
+    }
+
+    static String malformedOverride(String flag) {
+        return "--set " + flag + ": expected key=value";
+    }
+
+    static String unknownSetting(String location, String suggestion) {
+        return location + ": no such setting" + suggestion;
+    }
+
+    static String missingSetting(String key, Setting setting) {
+        return key + ": must be given. " + setting.description();
+    }
+
+    // YAML
+
+    static String notMapping(String file) {
+        return file + ": the top level must be a mapping of keys to values";
+    }
+
+    static String yamlLimitExceeded(String file, Exception cause) {
+        return file + " exceeds a limit of the YAML parser: " + cause.getMessage();
+    }
+
+    static String alias(String location) {
+        return location + ": aliases are not supported";
+    }
+
+    static String complexKey(String location) {
+        return location + ": a key must be a plain string";
+    }
+
+    static String duplicateKey(String location, String key) {
+        return location + ": " + key + " is given twice";
+    }
+
+    // Environment file
+
+    static String unclosedQuote(String location) {
+        return location + ": the closing quote is missing";
+    }
+
+    static String textAfterQuote(String location) {
+        return location + ": unexpected text after the closing quote; put the whole value in quotes";
+    }
+
+    static String expansionTooLong(String location, long max) {
+        return location + ": the variable references expand to more than " + max + " characters; write $$ for a dollar sign";
+    }
+
+    static String missingVariable(String location, String name, String explanation) {
+        return location + ": $" + name + " is required: " + explanation;
+    }
+
+    // Node and members
+
+    static String invalidClusterId(String text) {
+        return "cluster.id: '" + text + "' is not a UUID";
+    }
+
+    static String invalidOrigin(String origin) {
+        return "listen.cors-origins: '" + origin + "' is not an origin: give only scheme, host and port,"
+                + " as in https://console.example.org:8443, or *";
+    }
+
+    static String noMemberToJoin(String node) {
+        return "members: must list a member of the quorum other than " + node + ", because node.initial-state is join";
+    }
+
+    static String invalidNodeId(String node) {
+        return "members: '" + node + "' is not a valid node id: use 1 to 63 letters, digits, dots, underscores or hyphens,"
+                + " starting with a letter or digit";
+    }
+
+    static String duplicateMember(String node) {
+        return "members: " + node + " is listed twice";
+    }
+
+    static String nodeNotListed(String node, Collection<String> members) {
+        return "node.id: " + node + " is not in members " + members;
+    }
+
+    static String portsMismatch(String node) {
+        return "listen: the ports differ from those of " + node + " in members; use the same ports in both places";
+    }
+
+    static String duplicatePorts() {
+        return "listen: https-port, grpc-port, raft-port and node-port must differ";
+    }
+
+    // JWT authentication
+
+    static String missingJwtIssuer() {
+        return "authentication.jwt.issuer is required when the issuer's keys are configured";
+    }
+
+    static String noSingleJwksSource() {
+        return "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given, and not both";
+    }
+
+    static String invalidJwksUrl(String url) {
+        return "authentication.jwt.jwks-url: '" + url + "' is not an https URL with a host";
+    }
+
+    static String invalidJwtPrefix(String prefix) {
+        return "authentication.jwt.prefix: '" + prefix + "' is not a valid prefix for principals: use letters, digits and . _ @ : / + = -,"
+                + " and avoid the reserved prefixes meshkit:, system: and spiffe:";
+    }
+
+    static String unknownJwtAlgorithm(String name) {
+        return "authentication.jwt.algorithms: '" + name + "' is not one of " + String.join(", ", JwtRules.ALGORITHMS);
+    }
+
+    // Other settings
+
+    static String incompleteIssuer(String certificateSetting, String keySetting) {
+        return certificateSetting + " and " + keySetting + " must be set together";
+    }
+
+    static String invalidDnsDomain() {
+        return "dns.domain: must be a domain name of at most 100 characters, such as mesh.internal";
+    }
+
+    static String connectionWindowTooSmall() {
+        return "http3.connection-window-bytes must be at least http3.stream-window-bytes";
+    }
+
+    static String emptyTimeoutRange(String name) {
+        return "raft." + name + "-min-ms must be less than raft." + name + "-max-ms, so that randomized timeouts can resolve split votes";
+    }
+
+    static String incompleteReplication(List<String> missing) {
+        return String.join(" and ", missing) + ": missing; set all replication settings, or none";
+    }
+
+    static String writeBufferTooLarge() {
+        return "storage.write-buffer-bytes-max must be at most storage.block-cache-bytes";
+    }
+
+    static String invalidTracingEndpoint(String setting) {
+        return setting + ": must be an http or https address without a user, such as http://localhost:4318";
+    }
+}

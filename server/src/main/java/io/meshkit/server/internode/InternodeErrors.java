@@ -1,0 +1,134 @@
+package io.meshkit.server.internode;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.disk.DiskReports;
+import io.meshkit.server.rpc.waiting.Waits;
+import io.meshkit.v1.ErrorDetail;
+
+/** Creates the errors of calls between members. */
+final class InternodeErrors {
+    static final String FORMER_MEMBER_HINT = "Stop that node, and replace its directory with the one that omnirelay quorum"
+            + " recover wrote for it.";
+
+    private InternodeErrors() {}
+
+    // Reaching and authenticating members
+
+    static RegistryException addressUnknown(NodeId member) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                "the address of member " + member + " is not known to this node",
+                "Retry in a moment.");
+    }
+
+    static ErrorDetail memberTimedOut(ErrorDetail timeout) {
+        return timeout.toBuilder().setMessage("another member did not answer in time").setHint(Waits.RETRY_HINT).build();
+    }
+
+    static RegistryException notMember(String caller) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                caller + " is not a member of this quorum, or its certificate was revoked",
+                "Check the node's certificate. To add a new node, run: omnirelay quorum members add");
+    }
+
+    static RegistryException formerMember(ErrorCode code) {
+        return RegistryException.of(code, 
+                "this node is a member of the former quorum: after a disaster recovery,"
+                        + " the other members reject certificates from before the recovery",
+                FORMER_MEMBER_HINT);
+    }
+
+    // Calls to the leader
+
+    static RegistryException forwardedCallEnded(Replica replica) {
+        return notProposed(replica, 
+                "the forwarded request was cancelled or timed out before the leader could process it");
+    }
+
+    static RegistryException notLeaderInTerm(Replica replica, long term) {
+        return notProposed(replica, 
+                replica.self() + " is not the leader in term " + term);
+    }
+
+    static RegistryException leaderDiskStalled(Replica replica) {
+        return notProposed(replica, DiskReports.describe(replica.self(), replica.diskStatus().ownReport()));
+    }
+
+    private static RegistryException notProposed(Replica replica, String message) {
+        return new RegistryException(RegistryException.detail(
+                ErrorCode.NO_LEADER,
+                message,
+                "Retry the request. It was not applied.")
+                .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
+                .build());
+    }
+
+    static RegistryException notForwardable() {
+        return RegistryException.of(
+                ErrorCode.FORBIDDEN,
+                "a member forwarded an internal command that only the leader may propose",
+                "Check that all members run compatible versions,"
+                        + " and that no other process uses a member's certificate.");
+    }
+
+    static RegistryException leaderLacksFeatureLevels(NodeId leader) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                leader + " is the leader, and its version does not support feature levels",
+                "Upgrade " + leader + " first.");
+    }
+
+    static RegistryException leaderLacksConfigReports(NodeId leader) {
+        return RegistryException.of(ErrorCode.PRECONDITION_FAILED,
+                "the leader, " + leader + ", runs a version that does not keep config reports",
+                "Upgrade all members.");
+    }
+
+    // Checkpoint transfers
+
+    static RegistryException checkpointStalled(long timeoutMs) {
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "the checkpoint transfer timed out: no data was received for " + timeoutMs / 1_000 + " s",
+                "Check the network, and the disk of the sending member.");
+    }
+
+    static RegistryException shuttingDown() {
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "this node is shutting down",
+                "");
+    }
+
+    static RegistryException receiverTooOld(int level) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the quorum has reached feature level " + level + ", which this member's version does not support",
+                "Upgrade this member to the version of the others.");
+    }
+
+    static RegistryException senderBusy() {
+        return RegistryException.of(
+                ErrorCode.OVERLOADED,
+                "another member is fetching a checkpoint from the same node",
+                "Retry when that transfer has finished.");
+    }
+
+    static RegistryException senderCorrupted() {
+        return RegistryException.of(
+                ErrorCode.CORRUPTION,
+                "the sending member's store is corrupted",
+                "Fetch the checkpoint from another member.");
+    }
+
+    static RegistryException checkpointNotSent(Exception cause) {
+        return RegistryException.of(
+                ErrorCode.INTERNAL,
+                "the checkpoint could not be sent",
+                "See the log of the sending member.",
+                cause);
+    }
+}

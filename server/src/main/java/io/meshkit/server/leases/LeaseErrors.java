@@ -1,0 +1,38 @@
+package io.meshkit.server.leases;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
+import io.meshkit.domain.validation.DomainLimits;
+
+/** Creates the errors of the lease RPCs. */
+final class LeaseErrors {
+    private LeaseErrors() {}
+
+    static RegistryException notManagingLeases() {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                "this node is not the leader, or has not loaded the leases yet",
+                "Retry in a moment.");
+    }
+
+    static RegistryException invalidReleaseReason(int max) {
+        return invalid(
+                "reason",
+                "the reason is missing or longer than " + max + " characters",
+                "Give a short reason for letting the peers expire.");
+    }
+
+    static RegistryException invalidIdCount(int count) {
+        return invalid(
+                "ids",
+                "the request has " + count + " lease ids",
+                "Specify 1 to " + DomainLimits.LEASES_PER_CALL_MAX + " lease ids per call.");
+    }
+
+    static RegistryException invalidId(long id) {
+        return invalid(
+                "ids",
+                id + " is not a valid lease id",
+                "Use the lease id that the registration or the election campaign returned.");
+    }
+}

@@ -1,0 +1,203 @@
+package io.meshkit.server.members;
+import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.Member;
+import io.meshkit.raft.NodeId;
+import io.meshkit.v1.QuorumChange;
+import java.util.List;
+import io.meshkit.raft.StartupException;
+import io.meshkit.server.config.FileProblem;
+import java.io.IOException;
+import java.util.Collection;
+
+/** Creates the errors of membership changes, rejoining and upgrades. */
+final class MemberErrors {
+    private static final String NEW_ID_HINT = "Empty the node's data directory,"
+            + " and add it under an id that has never been used in this quorum.";
+    private static final String STATUS_HINT = "To check the members, run: omnirelay quorum status";
+
+    private MemberErrors() {}
+
+    // All membership changes
+
+    static RegistryException notLeader(NodeId self) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                self + " is not the leader",
+                "Retry on the leader.");
+    }
+
+    static RegistryException unknownChange() {
+        return invalid(
+                "change",
+                "the leader's version does not support this kind of membership change",
+                "Upgrade all members.");
+    }
+
+    static RegistryException changeInProgress(QuorumChange change) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "a membership change is in progress: " + change.getKind() + " " + change.getNode() + ", " + change.getPhase(),
+                "Wait for it to finish, or stop the joining node if it cannot catch up."
+                        + " To see its progress, run: omnirelay quorum members list");
+    }
+
+    static RegistryException changeNotCommitted() {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "an earlier membership change is still in progress",
+                "Retry in a moment.");
+    }
+
+    static RegistryException invalidNodeId(String field, String id) {
+        return invalid(
+                field,
+                "'" + id + "' is not a valid node id",
+                "Use 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit.");
+    }
+
+    static RegistryException invalidAddress(String field, String text) {
+        return invalid(
+                field,
+                field + " '" + text + "' is not host:port",
+                "Specify an address such as registry-4.example:9442.");
+    }
+
+    // Adding a member
+
+    static RegistryException unreachable(Member member) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                member.id() + " does not answer at " + member.addresses().node(),
+                "Retry if the node is still starting. Otherwise start it with node.initial-state:"
+                        + " join and a member certificate of this quorum for its node id.");
+    }
+
+    static RegistryException versionTooOld(NodeId node, int supportedLevel, int level) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                node + " supports only feature level " + supportedLevel + ", but the quorum is at level " + level,
+                "Upgrade it to the version of the other members.");
+    }
+
+    static RegistryException alreadyMember(Member member) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                member.id() + " is already a member, at " + member.address(),
+                "Give the new node a different id.");
+    }
+
+    static RegistryException beingRepaired(NodeId id) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                id + " is already a member, and is being repaired",
+                "Start the node, and it rejoins automatically. Its log shows what it is waiting for.");
+    }
+
+    static RegistryException idUsedBefore(NodeId id) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                id + " was a member of the quorum before, and node ids cannot be reused",
+                NEW_ID_HINT);
+    }
+
+    static RegistryException addressInUse(NodeId joining, NodeId existing) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                "the address of " + joining + " is already used by " + existing,
+                "Give the new node different ports, or remove " + existing + " first.");
+    }
+
+    // Removing a member
+
+    static RegistryException notMember(NodeId node, Roster roster) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                node + " is not a member of the quorum",
+                "Specify one of " + roster.ids() + ".");
+    }
+
+    static RegistryException removingLeader(NodeId node) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "cannot remove " + node + " while it is the leader",
+                "Transfer leadership first: omnirelay quorum transfer-leadership");
+    }
+
+    static RegistryException noMajorityWithout(NodeId node, List<NodeId> unavailable, List<NodeId> remaining) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "without " + node + " the quorum would have no majority: " + unavailable + " of " + remaining + " do not answer or are being repaired",
+                "Start the unavailable members, or remove them first, one at a time.");
+    }
+
+    // Starting and rejoining
+
+    static StartupException quorumUnreachable(Collection<NodeId> tried) {
+        return new StartupException(
+                "cannot join, because no member of the quorum answers; tried " + tried,
+                "List a running member in the setting members,"
+                        + " and check that the quorum trusts this node's tls.raft.certificate.");
+    }
+
+    static StartupException joiningWithUsedId(NodeId self) {
+        return new StartupException(
+                self + " cannot join as a new node: it is or was a member of the quorum,"
+                        + " but its data directory is empty",
+                "Restore the directory, or remove the member and join under an id that has never been"
+                        + " used in this quorum.");
+    }
+
+    static StartupException dataDirectoryUnusable(IOException cause) {
+        return new StartupException(
+                "the data directory cannot be used: " + FileProblem.describe(cause),
+                "Check the disk and the directory's owner, and start the node again.",
+                cause);
+    }
+
+    static StartupException rejoinInterrupted() {
+        return new StartupException(
+                "interrupted while waiting for the other members",
+                "Start the node again.");
+    }
+
+    static RegistryException othersHaveNoLeader() {
+        return RegistryException.of(ErrorCode.NO_LEADER, 
+                "the other members answer, but have no leader",
+                STATUS_HINT);
+    }
+
+    /** The advice is part of the message, because only the message is logged. */
+    static RegistryException othersUnreachable(List<String> failures) {
+        return RegistryException.of(ErrorCode.NO_LEADER, 
+                String.join(", and ", failures) + ". Start the members that are down, or check the network."
+                        + " If omnirelay quorum status shows that they are ready,"
+                        + " check this node's certificate. If they have lost their data too,"
+                        + " see \"A lost majority\" in docs/operations/recovery.md",
+                STATUS_HINT);
+    }
+
+    static RegistryException staleLeader(NodeId self, NodeId rejoining) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                self + " is no longer the leader: it has not seen the latest membership change for " + rejoining,
+                "Retry on the current leader.");
+    }
+
+    static RegistryException removed(NodeId id) {
+        return RegistryException.of(
+                ErrorCode.FORBIDDEN,
+                id + " was removed from the quorum",
+                NEW_ID_HINT);
+    }
+
+    // Upgrades
+
+    static RegistryException cannotFinalize(int currentLevel, List<String> problems) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "cannot raise the feature level above " + currentLevel + ": " + String.join("; ", problems),
+                "Upgrade or start those members, or remove them from the quorum. Then retry.");
+    }
+}

@@ -1,0 +1,37 @@
+package io.meshkit.server.memory;
+import io.meshkit.raft.StartupException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.NodeId;
+
+/** Creates the errors of the in-memory registry. */
+final class MemoryErrors {
+    private MemoryErrors() {}
+
+    static StartupException startFailed(Exception cause) {
+        return new StartupException(
+                String.valueOf(cause.getMessage()),
+                "Check the registry's settings, and that its ports are free.",
+                cause);
+    }
+
+    static StartupException notReady() {
+        return new StartupException(
+                "the in-memory registry did not become ready in time",
+                "See its log for the cause.");
+    }
+
+    static StartupException interrupted(InterruptedException cause) {
+        return new StartupException(
+                "interrupted while waiting for the in-memory registry to start",
+                "Start it again.",
+                cause);
+    }
+
+    static RegistryException noOtherMembers(NodeId member) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                member + " cannot be reached, because an in-memory registry has only one node",
+                "Use a real quorum for operations that involve other members.");
+    }
+}

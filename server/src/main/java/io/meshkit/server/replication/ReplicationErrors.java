@@ -1,0 +1,108 @@
+package io.meshkit.server.replication;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.FileProblem;
+import io.meshkit.v1.Region;
+import java.util.List;
+import io.meshkit.v1.RegionState;
+
+/** Creates the errors of replication between regions. */
+final class ReplicationErrors {
+    private ReplicationErrors() {}
+
+    // Links to other regions
+
+    static ConfigException certificateUnusable(Exception cause) {
+        return new ConfigException(List.of(
+                "replication: " + FileProblem.describe(cause)));
+    }
+
+    static RegistryException noCertificate() {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "this node has no certificate for other regions",
+                "Set replication.certificate, replication.key and replication.ca, and restart the node.");
+    }
+
+    static RegistryException linkClosed(Region region) {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "the connection to region " + region.getName() + " is closed",
+                "Retry in a moment.");
+    }
+
+    static RegistryException wrongQuorum(Region region, String actualId) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "expected quorum " + region.getQuorumId() + " at the address of region " + region.getName() + ", but found quorum " + actualId,
+                "Add the region again with the correct node addresses.");
+    }
+
+    static RegistryException notInReplication(Region region) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "region " + region.getName() + " reports that it is not part of this replication",
+                "Add the region again, or remove it.");
+    }
+
+    // Copying records
+
+    static RegistryException sourceIncomplete() {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "the source region does not have a complete copy of the records",
+                "");
+    }
+
+    static RegistryException copyInterrupted(long recordCount) {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "the copy from the source region was interrupted after " + recordCount + " records",
+                "");
+    }
+
+    static RegistryException sourceIsNewer(RegionState local, RegionState source) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the source region is at feature level " + source.getFeatureLevel() + ", but this region is at level " + local.getFeatureLevel(),
+                "Upgrade this region's members, then run: omnirelay quorum upgrade finalize");
+    }
+
+    static RegistryException sourceIsBehind(RegionState local, RegionState source) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the source region has fewer changes than this region (" + source.getPosition().getSequence() + " and " + local.getPosition().getSequence() + ")",
+                "If the source has lost data, fence it, and promote this region with --force.");
+    }
+
+    // Requests
+
+    static RegistryException credentialsNotShared() {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "this region does not share credentials",
+                "If sharing was just turned on, wait until that change has been replicated.");
+    }
+
+    static RegistryException notRegionNode() {
+        return RegistryException.of(
+                ErrorCode.FORBIDDEN,
+                "only the nodes of other regions may read shared credentials",
+                "Use omnirelay mesh access tokens list or omnirelay mesh bootstrap certificates instead.");
+    }
+
+    static RegistryException roleUnknown() {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "this node is still determining whether its region is the primary",
+                "Retry in a moment.");
+    }
+
+    static RegistryException regionNotFound(String region) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                region + " is not one of the other replicated regions",
+                "To list the regions, run: omnirelay mesh replication status");
+    }
+}

@@ -1,0 +1,80 @@
+package io.meshkit.server.watch;
+import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+
+/** Creates the errors that reject or end a watch. */
+final class WatchErrors {
+    private WatchErrors() {}
+
+    // Start position
+
+    static RegistryException futureRevision(long requested, long current) {
+        return invalid(
+                "watch.fromRevision",
+                "cannot watch from future revision " + requested + ": the registry is at " + current,
+                "Specify a revision of at most " + (current + 1) + ".");
+    }
+
+    static RegistryException compacted(long nextRevision, long oldestRevision, long newestRevision) {
+        return new RegistryException(RegistryException.detail(
+                ErrorCode.COMPACTED,
+                "revision " + nextRevision + " has been compacted; the oldest available revision is " + oldestRevision,
+                "Restart the watch from the initial state.")
+                .setCurrentRevision(newestRevision)
+                .setLowWatermarkRevision(oldestRevision)
+                .build());
+    }
+
+    static RegistryException forgedToken() {
+        return invalid(
+                "watch.resumeToken",
+                "the resume token is malformed or was not issued by this registry",
+                "Pass resume_token unchanged, or restart the watch from the initial state.");
+    }
+
+    static RegistryException tokenOfOtherQuorum() {
+        return invalid(
+                "watch.resumeToken",
+                "the resume token is from another quorum",
+                "Restart the watch from the initial state.");
+    }
+
+    static RegistryException tokenOfOtherFilter() {
+        return invalid(
+                "watch.resumeToken",
+                "the resume token is from a watch with another filter",
+                "Resume with the same RPC and filter, or restart the watch from the initial state.");
+    }
+
+    // State of the node
+
+    static RegistryException quorumInitializing() {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                "the quorum is still initializing",
+                "Retry in a moment.");
+    }
+
+    static RegistryException interrupted(InterruptedException cause) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                "this node is shutting down",
+                "Retry on another node.",
+                cause);
+    }
+
+    static RegistryException shuttingDown() {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                "this node is shutting down",
+                "Resume the watch on another node, with the last resume token.");
+    }
+
+    static RegistryException revisionMissing(long revision) {
+        return RegistryException.of(
+                ErrorCode.CORRUPTION,
+                "this node's store is damaged: revision " + revision + " is missing from the journal",
+                "Resume the watch on another node, and notify the registry's operator.");
+    }
+}
