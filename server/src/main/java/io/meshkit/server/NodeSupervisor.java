@@ -208,7 +208,8 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                 // The supervisor is closing the node.
                 return;
             } catch (RuntimeException e) {
-                LOG.warn("Failed to keep this corrupted node voting until a repair is safe; restarting it for repair now", e);
+                LOG.warn("Failed to keep this corrupted node voting until a repair is safe;"
+                        + " restarting it for repair now", e);
             } finally {
                 quarantineEnded.complete(null);
             }

@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * {@link Handler}. It has its own event loops, so that a flood of queries does not delay API calls.
  */
 public final class DnsListener implements AutoCloseable {
+    private static final int LENGTH_PREFIX_BYTES = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(DnsListener.class);
     private static final int QUERY_BYTES_MAX = 2_048;
     private static final int IDLE_SECONDS = 10;
@@ -90,12 +92,11 @@ public final class DnsListener implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        // Over TCP, each DNS message has a two-byte length prefix.
                         channel.pipeline()
                                 .addLast(
-                                        new LengthFieldBasedFrameDecoder(QUERY_BYTES_MAX, 0, 2, 0, 2),
+                                        new LengthFieldBasedFrameDecoder(QUERY_BYTES_MAX, 0, LENGTH_PREFIX_BYTES, 0, LENGTH_PREFIX_BYTES),
                                         new ReadTimeoutHandler(IDLE_SECONDS),
-                                        new LengthFieldPrepender(2),
+                                        new LengthFieldPrepender(LENGTH_PREFIX_BYTES),
                                         new TcpHandler());
                     }
                 });

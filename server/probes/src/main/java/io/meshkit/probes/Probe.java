@@ -25,5 +25,9 @@ public interface Probe {
         public static Outcome of(boolean ok, String message) {
             return new Outcome(ok, message, null);
         }
+
+        static Outcome failure(String message) {
+            return of(false, message);
+        }
     }
 }

@@ -198,9 +198,7 @@ public final class ProbeScheduler implements AutoCloseable {
             if (overdueRun != null) {
                 String output = definition.probe().outputSoFar();
                 long timeoutMs = Durations.toMillis(definition.spec().getTimeout());
-                // "false" marks the outcome as a failure.
-                overdueRun.complete(Probe.Outcome.of(
-                        false, "no result within " + timeoutMs + " ms" + (output.isEmpty() ? "" : ": " + output)));
+                overdueRun.complete(Probe.Outcome.failure("no result within " + timeoutMs + " ms" + (output.isEmpty() ? "" : ": " + output)));
                 overdueRun.task.cancel(true);
                 graceEndNanos = now + INTERRUPT_GRACE_NANOS;
             } else if (busy.get() && now - graceEndNanos < 0) {
@@ -246,7 +244,7 @@ public final class ProbeScheduler implements AutoCloseable {
 
         private Probe.Outcome runProbe(Probe probe) {
             if (scheduledProbe.busy.getAndSet(true)) {
-                return Probe.Outcome.of(false, "the previous run timed out and has not finished yet");
+                return Probe.Outcome.failure("the previous run timed out and has not finished yet");
             }
             try {
                 return probe.run();

@@ -97,7 +97,8 @@ public final class AccessFile {
         RawSetting spiffe = fields.get("spiffe");
         RawSetting hash = fields.get("token-sha256");
         if (name == null || !NAME.matcher(name.text()).matches() || Caller.isReserved(name.text())) {
-            problems.add(location + ": name must be 1 to 128 characters (letters, digits and . _ @ : / -), and must not start with any of "
+            problems.add(location + ": name must be 1 to 128 characters (letters, digits and . _ @ : / -),"
+                    + " and must not start with any of "
                     + Caller.RESERVED);
         }
         if (spiffe == null && hash == null) {

@@ -112,8 +112,8 @@ public final class AccessInterceptor implements ServerInterceptor {
     /** Returns the method's rule. An unknown method requires a scope that nobody holds. */
     private RpcRule ruleOf(String method) {
         if (method.startsWith(REFLECTION) || method.startsWith(SESSION)) {
-            // The last argument opens the RPC to every authenticated caller, which applies only to sessions.
-            return new RpcRule(method, Scope.SCOPE_OBSERVE, VerbKind.VERB_KIND_NODE, method.startsWith(SESSION));
+            boolean isOpenToAllCallers = method.startsWith(SESSION);
+            return new RpcRule(method, Scope.SCOPE_OBSERVE, VerbKind.VERB_KIND_NODE, isOpenToAllCallers);
         }
         RpcRule rule = rules.get(method);
         return rule != null ? rule : new RpcRule(method, Scope.SCOPE_UNSPECIFIED, VerbKind.VERB_KIND_NODE, false);

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * is allowed. Thread-safe.
  */
 public final class ReadAuthorizer {
+    private static final @Nullable RpcRule ANY_RPC = null;
+
     private final AccessState access;
     private final Denials denials;
 
@@ -150,8 +152,7 @@ public final class ReadAuthorizer {
             return false;
         }
         return switch (request) {
-            // Null selects all of the caller's bindings, whichever RPCs they allow.
-            case GetBindingRequest get -> grants.bindingIds(null, nowMs).contains(get.getId());
+            case GetBindingRequest get -> grants.bindingIds(ANY_RPC, nowMs).contains(get.getId());
             case ListBindingsRequest list ->
                 list.getPrincipal().equals(grants.caller().principal());
             default -> false;

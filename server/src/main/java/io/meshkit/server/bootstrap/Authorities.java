@@ -45,6 +45,9 @@ public final class Authorities {
     /** Includes time for the calls that the remote member makes itself. */
     private static final long SYNCHRONIZE_TIMEOUT_MS = 4 * RPC_TIMEOUT_MS;
 
+    /** Whether a member fetches the CAs and keys that it lacks before it reports. */
+    enum ReportMode { CURRENT, SYNCHRONIZE_FIRST }
+
     private final ServerConfig config;
     private final Replica replica;
     private final Supplier<List<Member>> members;
@@ -140,24 +143,30 @@ public final class Authorities {
     }
 
     /** Collects the reports of all members. An unreachable member's report contains an error. */
-    List<MemberAuthorities> reports(boolean synchronize) {
-        return reports(synchronize, 0);
+    List<MemberAuthorities> reports(ReportMode mode) {
+        return reports(mode, 0);
     }
 
-    /** Like {@link #reports(boolean)}, but gives a slow member at least this long to answer. */
-    List<MemberAuthorities> reports(boolean synchronize, long timeoutMsMin) {
+    /** Like {@link #reports(ReportMode)}, but gives a slow member at least this long to answer. */
+    List<MemberAuthorities> reports(ReportMode mode, long timeoutMsMin) {
         List<CompletableFuture<MemberAuthorities>> pendingReports = members.get().stream()
                 .map(Member::id)
                 .filter(member -> !member.equals(replica.self()))
-                .map(member -> requestReport(member, synchronize, timeoutMsMin))
+                .map(member -> requestReport(member, mode, timeoutMsMin))
                 .toList();
         return Stream.concat(
-                        Stream.of(report(synchronize)), pendingReports.stream().map(CompletableFuture::join))
+                        Stream.of(report(mode == ReportMode.SYNCHRONIZE_FIRST)), pendingReports.stream().map(CompletableFuture::join))
                 .sorted(Comparator.comparing(MemberAuthorities::getNode))
                 .toList();
     }
 
-    CompletableFuture<MemberAuthorities> requestReport(NodeId member, boolean synchronize, long timeoutMsMin) {
+    /** Has another member fetch the CAs and keys that it lacks, and waits for it. A failure is ignored. */
+    void synchronizeMember(NodeId member) {
+        var unused = requestReport(member, ReportMode.SYNCHRONIZE_FIRST, SYNCHRONIZE_TIMEOUT_MS).join();
+    }
+
+    private CompletableFuture<MemberAuthorities> requestReport(NodeId member, ReportMode mode, long timeoutMsMin) {
+        boolean synchronize = mode == ReportMode.SYNCHRONIZE_FIRST;
         long timeoutMs = Math.max(timeoutMsMin, synchronize ? SYNCHRONIZE_TIMEOUT_MS : RPC_TIMEOUT_MS);
         return calls.report(member, synchronize, timeoutMs)
                 .exceptionally(failure -> MemberAuthorities.newBuilder()
@@ -172,7 +181,7 @@ public final class Authorities {
         if (!isEnabled()) {
             return;
         }
-        List<MemberAuthorities> reports = reports(false, SYNCHRONIZE_TIMEOUT_MS / 2);
+        List<MemberAuthorities> reports = reports(ReportMode.CURRENT, SYNCHRONIZE_TIMEOUT_MS / 2);
         List<AuthorityRecord> knownCas = recorder.recordedCas();
         for (MemberAuthorities report : reports) {
             knownCas = RecordedAuthorities.merge(knownCas, AuthorityRecorder.toRecords(report));

@@ -45,7 +45,7 @@ public record AuthorityRpcHandlers(
                 NodeRpcHandlers.handlerKey(ListAuthoritiesRequest.getDefaultInstance()),
                 (request, principal, deadline) -> ListAuthoritiesResponse.newBuilder()
                         .setQuorumId(config.clusterId().toString())
-                        .addAllMembers(authorities.reports(false))
+                        .addAllMembers(authorities.reports(Authorities.ReportMode.CURRENT))
                         .addAllRecorded(authorities.recordedCas())
                         .build(),
                 NodeRpcHandlers.handlerKey(GetServerTrustRequest.getDefaultInstance()),

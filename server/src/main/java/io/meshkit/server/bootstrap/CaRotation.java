@@ -160,10 +160,10 @@ final class CaRotation {
     private List<MemberAuthorities> synchronizeAllMembers() {
         // First query without synchronizing, so that an unreachable member is reported quickly. A member that is only
         // busy gets most of the caller's time.
-        requireHealthy(authorities.reports(false, deadline.remainingMs() * 3 / 4).stream()
+        requireHealthy(authorities.reports(Authorities.ReportMode.CURRENT, deadline.remainingMs() * 3 / 4).stream()
                 .filter(report -> !report.getError().isEmpty())
                 .toList());
-        List<MemberAuthorities> reports = authorities.reports(true, deadline.remainingMs() * 3 / 4);
+        List<MemberAuthorities> reports = authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST, deadline.remainingMs() * 3 / 4);
         requireHealthy(reports);
         if (reports.stream().flatMap(kind::casIn).anyMatch(ca -> ca.getGeneration() >= generation && !isNewCa(ca))) {
             throw BootstrapErrors.rotationSuperseded(kind);

@@ -17,17 +17,15 @@ public record LastIssuerGuard(Authorities authorities) implements IssuerGuard {
 
     @Override
     public void onMemberAdded(NodeId member) {
-        // The argument true makes the member fetch the CAs and keys that it lacks before it reports.
-        var unused = authorities.requestReport(member, true, 0).join();
+        authorities.synchronizeMember(member);
     }
 
     @Override
     public void requireAnotherIssuer(NodeId leavingMember) {
-        if (keysLostWithout(leavingMember, authorities.reports(false)).isEmpty()) {
+        if (keysLostWithout(leavingMember, authorities.reports(Authorities.ReportMode.CURRENT)).isEmpty()) {
             return;
         }
-        // Ask again, this time making each member first fetch the keys that it lacks (the argument true).
-        List<CaKind> lostKeys = keysLostWithout(leavingMember, authorities.reports(true));
+        List<CaKind> lostKeys = keysLostWithout(leavingMember, authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST));
         if (!lostKeys.isEmpty()) {
             throw BootstrapErrors.lastIssuer(leavingMember, lostKeys, authorities.isEnabled());
         }

@@ -100,7 +100,8 @@ public final class ProvisionalCertificate {
             MemberCredentials.ofClientPort(config)
                     .replace(clientPortCertificate, key, Pem.encode(provisionalCertificate));
         }
-        LOG.warn("This member's certificates have expired or are no longer trusted; using a provisional certificate until the member has rejoined the quorum");
+        LOG.warn("This member's certificates have expired or are no longer trusted;"
+                + " using a provisional certificate until the member has rejoined the quorum");
     }
 
     private static boolean isUsable(X509Certificate certificate, TrustFile trust, Instant now) {

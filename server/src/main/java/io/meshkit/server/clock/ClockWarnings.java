@@ -23,7 +23,8 @@ public final class ClockWarnings {
         return Optional.of(
                 "the system clock of " + node + " is " + formatRounded(Math.abs(offsetMs))
                         + (offsetMs > 0 ? " ahead of" : " behind")
-                        + " the time that the node uses, so the node ignores it. Correct the system clock or, if it is right, run: omnirelay quorum repair-clock");
+                        + " the time that the node uses, so the node ignores it. Correct the system clock or,"
+                                + " if it is right, run: omnirelay quorum repair-clock");
     }
 
     /**

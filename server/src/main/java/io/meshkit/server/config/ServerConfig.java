@@ -413,6 +413,10 @@ public record ServerConfig(
 
     /** Returns the SPIFFE id that a member's Raft certificate must contain. */
     public String spiffeId(String nodeId) {
-        return "spiffe://" + clusterId + "/node/" + nodeId;
+        return memberSpiffeIdPrefix() + nodeId;
+    }
+
+    public String memberSpiffeIdPrefix() {
+        return "spiffe://" + clusterId + "/node/";
     }
 }

@@ -75,11 +75,17 @@ public final class DiskGate {
         majorityHasRoom = membersWithLowDisk == 0 || membersWithSpace >= majority;
         if (hadRoom && !majorityHasRoom) {
             LOG.warn(
-                    "Disk space is low on {} other members; mutations that add data are refused until a majority has enough space",
+                    "Disk space is low on {} other members;"
+                            + " mutations that add data are refused until a majority has enough space",
                     membersWithLowDisk);
         } else if (!hadRoom && majorityHasRoom) {
             LOG.info("A majority of the members has enough disk space again");
         }
+    }
+
+    /** Forgets the state of the other members' disks. */
+    void resetMembers() {
+        updateMembers(0, 0, 0);
     }
 
     private String describeShortage() {

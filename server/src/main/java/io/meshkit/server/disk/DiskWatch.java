@@ -63,8 +63,8 @@ public final class DiskWatch {
     void check() {
         gate.updateLocal(freeBytes.getAsLong(), compactionBytes.getAsLong());
         if (!replica.isLeader()) {
-            // A follower does not track the other members' disks, so reset that state.
-            gate.updateMembers(0, 0, 0);
+            // A follower does not track the other members' disks.
+            gate.resetMembers();
             return;
         }
         List<NodeId> voters = replica.membership().voterIds();

@@ -125,8 +125,7 @@ final class MeshZone extends Zone {
 
     private Answer records(Question question, List<HostPort> endpoints) {
         if (question.type() == Type.SRV) {
-            // All endpoints of one peer are equal: no subset, weight 1, priority 0.
-            return srvRecords(question, endpoints.stream().map(address -> new Target(address, "", 1, 0, 0)));
+            return srvRecords(question, endpoints.stream().map(Target::unweighted));
         }
         if (!endpoints.isEmpty() && endpoints.stream().noneMatch(HostPort::isIp)) {
             return Answer.of(

@@ -35,7 +35,11 @@ final class Targets {
      *
      * @param rank the position among the peers of the same subset and priority, from 0
      */
-    record Target(HostPort address, String subset, int subsetWeight, int priority, int rank) {}
+    record Target(HostPort address, String subset, int subsetWeight, int priority, int rank) {
+        static Target unweighted(HostPort address) {
+            return new Target(address, "", 1, 0, 0);
+        }
+    }
 
     private record Group(String subset, int priority) {
         static Group of(Target target) {

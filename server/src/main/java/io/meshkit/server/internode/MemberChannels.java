@@ -158,8 +158,8 @@ public final class MemberChannels implements AutoCloseable {
                 link.channel().shutdown();
                 continue;
             }
-            // getState(true) also makes an idle channel connect.
-            ConnectivityState state = link.channel().getState(true);
+            boolean connectIfIdle = true;
+ConnectivityState state = link.channel().getState(connectIfIdle);
             if (state == ConnectivityState.TRANSIENT_FAILURE) {
                 link.channel().resetConnectBackoff();
             }

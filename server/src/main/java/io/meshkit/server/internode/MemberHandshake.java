@@ -23,7 +23,7 @@ public record MemberHandshake(ServerConfig config) {
 
     /** Returns the reasons why connections to or from other members would fail, if any. */
     public List<String> problems(ServerTls files) {
-        MemberTls tls = MemberTls.create(config, new MemberRevocationCheck(config.spiffeId("")), files);
+        MemberTls tls = MemberTls.create(config, new MemberRevocationCheck(config.memberSpiffeIdPrefix()), files);
         // Names the port whose handshake is being tried, for the error message.
         String port = "Raft";
         try {
@@ -51,7 +51,7 @@ public record MemberHandshake(ServerConfig config) {
         }
         // The name is not listed literally, so let a handshake evaluate wildcards and other spellings of an address.
         // Report the host name only if the handshake fails with the host name check and succeeds without it.
-        MemberTls tls = MemberTls.create(config, new MemberRevocationCheck(config.spiffeId("")), files);
+        MemberTls tls = MemberTls.create(config, new MemberRevocationCheck(config.memberSpiffeIdPrefix()), files);
         return raftHandshakeSucceeds(tls, host) || !raftHandshakeSucceeds(tls, null)
                 ? List.of()
                 : List.of("the certificate " + config.raftTls().certificate() + " does not name the host " + host

@@ -161,7 +161,7 @@ public final class MemberTls implements TlsWatcher.Target {
         try {
             // The result is discarded. Building it makes invalid certificates fail here, before anything changes.
             clientContext(tls.main(), config.spiffeId(config.node())::equals);
-            String nodeIdPrefix = config.spiffeId("");
+            String nodeIdPrefix = config.memberSpiffeIdPrefix();
             return new Contexts(
                     serverContext(tls.main(), id -> id.startsWith(nodeIdPrefix)), tls, new ConcurrentHashMap<>());
         } catch (SSLException | GeneralSecurityException e) {

@@ -46,6 +46,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe. Only {@code Status} and {@code TransferLeadership} block.
  */
 final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
+    private static final long NO_LINGER_MS = 0;
+
     /** The maximum message size, which exceeds the largest command that the configuration allows. */
     static final int MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -75,8 +77,7 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void forward(ForwardRequest request, StreamObserver<CommandOutcome> observer) {
-        // A single forwarded command does not linger (0), that is, wait to share a log entry with others.
-        respondAsync(observer, () -> propose(request.getCommand(), request.getTerm(), TIMEOUT_MS, 0));
+        respondAsync(observer, () -> propose(request.getCommand(), request.getTerm(), TIMEOUT_MS, NO_LINGER_MS));
     }
 
     @Override

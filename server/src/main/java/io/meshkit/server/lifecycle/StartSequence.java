@@ -63,7 +63,6 @@ public final class StartSequence {
             succeeded = true;
             return result;
         } catch (IOException | IllegalArgumentException e) {
-            // The arguments are the problem and the advice that are shown to the operator.
             throw new StartupException(
                 FileProblem.describe(e),
                 "See the node's log for details.",

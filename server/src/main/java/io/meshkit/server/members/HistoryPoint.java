@@ -14,15 +14,17 @@ import org.jspecify.annotations.Nullable;
  * same hash at a revision have the same history up to it.
  */
 record HistoryPoint(long revision, ByteString hash) {
+    static final long NEWEST = 0;
+
 
     /**
-     * Reads the hash at the revision, or at the newest one if {@code revision} is 0 or beyond it. Returns empty if
-     * there is no such entry or it was compacted.
+     * Reads the hash at the revision, or at the newest one if {@code revision} is {@link #NEWEST} or beyond it.
+     * Returns empty if there is no such entry or it was compacted.
      */
     static Optional<HistoryPoint> at(Replica replica, long revision) {
         try (StoreSnapshot view = replica.snapshot()) {
             long latestRevision = StateMeta.revision(view);
-            long targetRevision = revision == 0 ? latestRevision : Math.min(revision, latestRevision);
+            long targetRevision = revision == NEWEST ? latestRevision : Math.min(revision, latestRevision);
             @Nullable AuditEntry entry = Journal.get(view, targetRevision);
             return entry == null ? Optional.empty() : Optional.of(new HistoryPoint(targetRevision, entry.getHash()));
         }

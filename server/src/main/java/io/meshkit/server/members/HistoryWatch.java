@@ -53,8 +53,7 @@ public final class HistoryWatch {
 
     void compareWithLeader() {
         Optional<NodeId> leader = replica.leader().filter(id -> !id.equals(replica.self()));
-        // Revision 0 selects the newest entry.
-        Optional<HistoryPoint> localPoint = HistoryPoint.at(replica, 0);
+        Optional<HistoryPoint> localPoint = HistoryPoint.at(replica, HistoryPoint.NEWEST);
         if (leader.isEmpty() || localPoint.isEmpty()) {
             stalledLeaderDetector.reset();
             return;
@@ -84,7 +83,8 @@ public final class HistoryWatch {
                             + " start the node again: it then rejoins and copies the data from the other members",
                     new IllegalStateException("the histories of this node and the leader have diverged"));
         } else {
-            LOG.error("Data loss detected: {}. This node keeps running, because the other members have no majority without it", message);
+            LOG.error("Data loss detected: {}. This node keeps running,"
+                    + " because the other members have no majority without it", message);
         }
     }
 

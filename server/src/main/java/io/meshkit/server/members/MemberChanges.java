@@ -93,7 +93,7 @@ public final class MemberChanges {
                 Requester requester =
                         new Requester(request.getPrincipal(), request.getAdd().getOptions());
                 Member joiningMember = MemberRequests.toMember(request.getAdd());
-                yield startExclusively("add", joiningMember.id(), null, () -> add(requester, joiningMember));
+                yield startExclusively("add", joiningMember.id(), () -> add(requester, joiningMember));
             }
             case REMOVE -> {
                 Requester requester = new Requester(
@@ -103,7 +103,6 @@ public final class MemberChanges {
                 yield startExclusively(
                         "remove",
                         leavingNode,
-                        null,
                         () -> remove(requester, leavingNode, request.getRemove().getForce()));
             }
             case REPLACE -> {
@@ -130,7 +129,11 @@ public final class MemberChanges {
     record Requester(String principal, MutationOptions options) {}
 
     /** Begins a change, unless one is in progress. */
-    CompletableFuture<Void> startExclusively(String kind, NodeId node, @Nullable NodeId replaced, Runnable steps) {
+    CompletableFuture<Void> startExclusively(String kind, NodeId node, Runnable steps) {
+        return startExclusively(kind, node, null, steps);
+    }
+
+    private CompletableFuture<Void> startExclusively(String kind, NodeId node, @Nullable NodeId replaced, Runnable steps) {
         CompletableFuture<Void> completion = new CompletableFuture<>();
         synchronized (this) {
             if (changeInProgress != null && !changeInProgress.isDone()) {

@@ -88,7 +88,8 @@ public final class MemberRejoin implements AutoCloseable {
             if (dataLossReason.isPresent()) {
                 preconditions.requireOtherMembers(dataLossReason.get());
                 LOG.warn(
-                        "Member {} has lost its Raft state: {}. It will rejoin and copy the data from the other members as"
+                        "Member {} has lost its Raft state: {}."
+                                + " It will rejoin and copy the data from the other members as"
                                 + " soon as a majority of them is serving",
                         config.self(),
                         dataLossReason.get());

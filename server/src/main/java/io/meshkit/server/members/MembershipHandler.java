@@ -26,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
  * have lost their data. It is called for both client and member-to-member RPCs. Thread-safe; {@link #change} blocks.
  */
 public final class MembershipHandler {
+    private static final long UNKNOWN_MATCH_INDEX = -1;
+
     /** A member that has not answered the leader for this long counts as unreachable. */
     private static final long UNREACHABLE_AFTER_MS = 3_000;
 
@@ -126,10 +128,9 @@ public final class MembershipHandler {
     }
 
     private QuorumMember withProgress(Member member, List<FollowerProgress> followers) {
-        // A match index of -1 means unknown.
         QuorumMember.Builder builder = QuorumMembers.toProto(member).toBuilder()
                 .setLeader(replica.leader().equals(Optional.of(member.id())))
-                .setMatchIndex(-1);
+                .setMatchIndex(UNKNOWN_MATCH_INDEX);
         if (member.id().equals(replica.self())) {
             return builder.setReachable(true)
                     .setMatchIndex(replica.status().logEndIndex())

@@ -80,7 +80,6 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
         CompletableFuture<Void> change = changes.startExclusively(
                 "return",
                 id,
-                /* replaced= */ null,
                 () -> {
                     // An operator may have removed the member since the request arrived.
                     requireNotRemoved(id);

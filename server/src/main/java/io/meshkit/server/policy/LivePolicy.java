@@ -164,7 +164,8 @@ public final class LivePolicy implements ApplyListener {
                 .forEach(violations::add);
         if (!violations.isEmpty()) {
             LOG.error(
-                    "Config document {} conflicts with the settings of this node and is ignored; it violates the rules {}",
+                    "Config document {} conflicts with the settings of this node and is ignored;"
+                            + " it violates the rules {}",
                     PolicyRule.DOCUMENT,
                     violations.stream().map(Finding::rule).toList());
             metrics.recordIgnoredDocument();

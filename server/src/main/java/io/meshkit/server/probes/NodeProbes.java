@@ -102,7 +102,8 @@ public record NodeProbes(
         Object tree;
         try {
             // Read all scalars as strings, which protobuf's JSON parser also accepts for numbers.
-            tree = YamlReader.readValues(TextFiles.read(file), false);
+            boolean resolveNulls = false;
+tree = YamlReader.readValues(TextFiles.read(file), resolveNulls);
         } catch (ExceededException e) {
             throw new IllegalArgumentException("the file exceeds a limit of the YAML parser: " + e.getMessage(), e);
         }
@@ -151,7 +152,7 @@ public record NodeProbes(
             if (!replica.isLeader()
                     || (RegionStates.followsAnotherRegion(region)
                             && ConfigKind.CONFIG.isReplicated(region.getScope(), Canary.NAME))) {
-                return Probe.Outcome.of(true, "skipped, because the canary is written by the leader");
+                return Probe.Outcome.of(true, "skipped, because another node writes the canary");
             }
         }
         Command write = Commands.wrapAsSystem(WriteCanaryRequest.getDefaultInstance(), "meshkit:canary");

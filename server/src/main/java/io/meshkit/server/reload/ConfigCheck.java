@@ -19,6 +19,8 @@ import java.util.List;
  * files that they name, the TLS handshakes and the ports, without starting a node.
  */
 public final class ConfigCheck {
+    private static final int ANY_FREE_PORT = 0;
+
     private ConfigCheck() {}
 
     /**
@@ -66,8 +68,7 @@ public final class ConfigCheck {
     /** Checks the listen host and ports. A port in use is only a notice, because the node itself may be running. */
     private static void checkPorts(ServerConfig config, List<String> problems, List<String> notices) {
         ServerConfig.Listen listen = config.listen();
-        // Port 0 is any free port, so this tests only the host.
-        if (!isFree(listen.host(), 0)) {
+        if (!isFree(listen.host(), ANY_FREE_PORT)) {
             problems.add("listen.host: " + listen.host() + " is not an address of this machine");
             return;
         }

@@ -34,6 +34,9 @@ import java.util.Objects;
  */
 record FileChecks(List<String> problems, List<String> notices, Set<String> unusableTlsSettings) {
 
+    /** Whether a certificate must chain to one of the CAs that the node itself trusts, as between members. */
+    private enum SignedBy { OWN_CA, ANY_CA }
+
     /** Tries to use the certificates, and throws if they are unusable. */
     @FunctionalInterface
     private interface TlsValidator {
@@ -43,14 +46,13 @@ record FileChecks(List<String> problems, List<String> notices, Set<String> unusa
     static FileChecks of(ServerConfig config, Instant now) {
         FileChecks checks = new FileChecks(new ArrayList<>(), new ArrayList<>(), new HashSet<>());
         ServerConfig.ClientTlsRules rules = config.clientTlsRules();
-        // The boolean says whether the certificate must chain to one of the node's own trusted CAs, as between members.
-        checks.checkCertificates("tls.client", config.clientTlsFiles(), false, now, tls -> {
+        checks.checkCertificates("tls.client", config.clientTlsFiles(), SignedBy.ANY_CA, now, tls -> {
             // Built only for its validation, which is the same as a real listener's.
             ListenerTls unused =
                     new ListenerTls(tls, new ListenerTls.Modes(rules.https(), rules.http3(), rules.grpc()), false);
         });
-        checks.checkCertificates("tls.raft", MemberTls.files(config), true, now, tls -> {
-            MemberTls unused = MemberTls.open(config, new MemberRevocationCheck(config.spiffeId("")));
+        checks.checkCertificates("tls.raft", MemberTls.files(config), SignedBy.OWN_CA, now, tls -> {
+            MemberTls unused = MemberTls.open(config, new MemberRevocationCheck(config.memberSpiffeIdPrefix()));
         });
         checks.checkAccessFile(config);
         checks.checkJwtKeys(config);
@@ -79,11 +81,11 @@ try {
     }
 
     private void checkCertificates(
-            String setting, TlsFiles files, boolean mustChainToOwnCa, Instant now, TlsValidator validator) {
+            String setting, TlsFiles files, SignedBy signedBy, Instant now, TlsValidator validator) {
         try {
             ServerTls tls = files.read();
             validator.of(tls);
-            CertificateChecks.problems(tls, null, mustChainToOwnCa, now)
+            CertificateChecks.problems(tls, null, signedBy == SignedBy.OWN_CA, now)
                     .forEach(problem -> notices.add(setting + ": " + problem));
         } catch (IOException | IllegalArgumentException e) {
             problems.add(setting + ": " + FileProblem.describe(e));
@@ -96,7 +98,8 @@ unusableTlsSettings.add(setting);
             if (!AccessFile.load(config.accessFile()).hasAdmin()
                     && config.initialState() == ServerConfig.InitialState.NEW) {
                 notices.add("access.file: " + config.accessFile()
-                        + " lists no administrator; add a principal with the scope mesh.admin, or a new registry will be unusable");
+                        + " lists no administrator; add a principal with the scope mesh.admin,"
+                                + " or a new registry will be unusable");
             }
         } catch (ConfigException e) {
             problems.addAll(e.problems());

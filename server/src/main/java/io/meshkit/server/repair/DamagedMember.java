@@ -26,7 +26,8 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
     static final int REPAIRS_PER_DAY_MAX = 5;
 
     static final String REJOIN_NOTICE =
-            "The member will set its data aside and copy the other members' data as soon as a majority of them is available. Check its disk";
+            "The member will set its data aside and copy the other members' data as soon as a"
+                    + " majority of them is available. Check its disk";
 
     private static final Logger LOG = LoggerFactory.getLogger(DamagedMember.class);
     private static final long REPORT_INTERVAL_MS = 1_000;

@@ -56,10 +56,12 @@ public record RepairAdvice(ReplicaConfig config, LongSupplier storeFreeBytesMin)
         try {
             if (LostData.hasCompleteLog(config)) {
                 return "move " + config.storeDirectory()
-                        + " out of the data directory and start the node: it rebuilds the store from its Raft log, and loses nothing.";
+                        + " out of the data directory and start the node:"
+                                + " it rebuilds the store from its Raft log, and loses nothing.";
             }
         } catch (IOException e) {
-            LOG.warn("Failed to check whether the Raft log is complete; assuming that the store cannot be rebuilt from it", e);
+            LOG.warn("Failed to check whether the Raft log is complete;"
+                    + " assuming that the store cannot be rebuilt from it", e);
         }
         return FROM_BACKUP;
     }

@@ -255,12 +255,15 @@ final class RegionLink implements AutoCloseable {
         lastResult = switch (code) {
             case UNAUTHENTICATED ->
                 lastResult.unreachable(
-                        "the remote region does not accept this node's replication.certificate, whose CA must be in tls.client.ca there;"
+                        "the remote region does not accept this node's replication.certificate,"
+                                + " whose CA must be in tls.client.ca there;"
                                 + " remote error: " + e.getMessage(),
                         true);
             case FORBIDDEN ->
                 lastResult.unreachable(
-                        "the remote region denies access: one of the two regions was removed from the replication, or has not been added yet; remote error: "
+                        "the remote region denies access:"
+                                + " one of the two regions was removed from the replication,"
+                                + " or has not been added yet; remote error: "
                                 + e.getMessage(),
                         true);
             default -> lastResult.unreachable(describe(e), false);

@@ -173,7 +173,8 @@ public final class Regions implements ApplyListener {
         if (!localRegion.isEmpty()
                 && topology.epoch() > 0
                 && topology.region(localRegion).isEmpty()) {
-            return localRegion + " was removed from the replication. Add it again, or run in that region: omnirelay mesh replication leave";
+            return localRegion + " was removed from the replication. Add it again, or run in that region:"
+                    + " omnirelay mesh replication leave";
         }
         RegionLink primary = links.get(topology.primary());
         String problem = primary == null ? "" : primary.lastResult().status().getProblem();

@@ -131,7 +131,9 @@ public final class HashCheck implements AutoCloseable {
                     self.storeDirectory, "its records differ from those of a majority: " + comparison.hashes));
         } else if (comparison.result == Result.DISPUTED) {
             LOG.warn(
-                    "The members' data hashes differ: {}. This node keeps its data, because no majority of members on its version agrees on another hash. If the warning repeats, run: omnirelay quorum hash",
+                    "The members' data hashes differ: {}. This node keeps its data,"
+                            + " because no majority of members on its version agrees on another hash."
+                            + " If the warning repeats, run: omnirelay quorum hash",
                     comparison.hashes);
         }
         return comparison.result;

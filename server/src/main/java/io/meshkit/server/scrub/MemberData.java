@@ -57,7 +57,8 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
         try {
             Files.deleteIfExists(dataDirectory.resolve(LAST_SCRUB_FILE));
         } catch (IOException e) {
-            LOG.warn("Failed to reset the time of the last scrub in {}; the node may not verify its checksums right after its next start", dataDirectory, e);
+            LOG.warn("Failed to reset the time of the last scrub in {};"
+                    + " the node may not verify its checksums right after its next start", dataDirectory, e);
         }
     }
 

@@ -62,13 +62,12 @@ final class OtlpTracing implements Tracing {
 
     @Override
     public List<ServerInterceptor> clientPortInterceptors() {
-        // A client's call may start a new trace (true). A call between members only continues an existing one (false).
-        return List.of(new TracingServerInterceptor(spans, logSpans, true));
+        return List.of(TracingServerInterceptor.startingTraces(spans, logSpans));
     }
 
     @Override
     public List<ServerInterceptor> memberPortInterceptors() {
-        return List.of(new TracingServerInterceptor(spans, logSpans, false));
+        return List.of(TracingServerInterceptor.continuingTraces(spans, logSpans));
     }
 
     @Override

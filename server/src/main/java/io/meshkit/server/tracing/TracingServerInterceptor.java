@@ -20,6 +20,14 @@ import io.opentelemetry.api.trace.SpanKind;
  * @param startsTraces whether a call without an incoming trace may start a new one
  */
 record TracingServerInterceptor(Spans spans, LogSpans logSpans, boolean startsTraces) implements ServerInterceptor {
+    static TracingServerInterceptor startingTraces(Spans spans, LogSpans logSpans) {
+        return new TracingServerInterceptor(spans, logSpans, true);
+    }
+
+    static TracingServerInterceptor continuingTraces(Spans spans, LogSpans logSpans) {
+        return new TracingServerInterceptor(spans, logSpans, false);
+    }
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

@@ -13,6 +13,9 @@ import java.util.List;
  * revision, so that many watchers can share it. Immutable.
  */
 final class InitialStatePage {
+    private static final String NO_RESUME_TOKEN = "";
+    private static final String EVENT_NAME = "state";
+
     private final byte[] encoded;
     private final int recordCount;
     private final byte[] lastKey;
@@ -48,9 +51,8 @@ final class InitialStatePage {
     /** Returns the page as a message for a watcher whose initial state has this revision. */
     EncodedMessage message(long revision) {
         WatchResponse head = WatchResponse.newBuilder().setRevision(revision).build();
-        // Concatenated protobuf messages parse as one merged message. The last two arguments are the resume token
-        // (none) and the event name.
-        return new EncodedMessage(List.of(head.toByteArray(), encoded), () -> List.of(json(revision)), "", "state");
+        // Concatenated protobuf messages parse as one merged message.
+        return new EncodedMessage(List.of(head.toByteArray(), encoded), () -> List.of(json(revision)), NO_RESUME_TOKEN, EVENT_NAME);
     }
 
     private byte[] json(long revision) {

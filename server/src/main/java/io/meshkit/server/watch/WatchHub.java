@@ -69,12 +69,13 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         WatchLimits initialLimits = limits.get();
         this.feed =
                 new Feed(initialLimits.bufferRevisionsMax(), () -> limits.get().bufferBytesMax());
-        // The queue never rejects a read. Its arguments limit the concurrent reads in total and per client.
+        int readsMax = initialLimits.catchUpsMax();
+        int readsPerClientMax = readsMax;
         this.reader = new StoreReader(
                 replica,
                 feed,
                 metrics,
-                TurnQueue.withoutRefusals(initialLimits.catchUpsMax(), initialLimits.catchUpsMax()));
+                TurnQueue.withoutRefusals(readsMax, readsPerClientMax));
         for (int i = 0; i < DISPATCHERS; i++) {
             dispatchers.add(new WatchDispatcher(this, i));
         }

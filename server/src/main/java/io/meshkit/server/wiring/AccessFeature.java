@@ -1,4 +1,5 @@
 package io.meshkit.server.wiring;
+import java.util.function.BooleanSupplier;
 
 import io.meshkit.server.access.DenialRecorder;
 import io.meshkit.server.config.ServerConfig;
@@ -15,12 +16,11 @@ final class AccessFeature {
 
     static void register(FeatureContext context) {
         ClientState clientState = context.clientState;
-        // The third argument lets the recorder write denials only once access control is in use, which is when the
-        // access records have a positive revision. The last one counts the denials that could not be recorded.
+        BooleanSupplier isAccessInitialized = () -> clientState.access().revision() > 0;
         DenialRecorder recorder = new DenialRecorder(
                 clientState.denialBuffer(),
                 context.nodeServices::submit,
-                () -> clientState.access().revision() > 0,
+                isAccessInitialized,
                 context.node.liveConfig().value("record of denied attempts", AccessFeature::limits),
                 clientState.denials().unrecordedCounter());
         context.node.shutdownStack().add("denied attempts", recorder.start());

@@ -67,8 +67,8 @@ public final class ClientApiWiring {
         ExpiredCertificate certificate = new ExpiredCertificate(endpoints::reloadTls);
         // Also trust the client certificates that other regions have issued.
         TlsFiles files = config.clientTlsFiles().trusting(featureContext.clientState.regionAuthorities()::addTo);
-        // Loads the files and watches them for changes. "false": the certificate need not chain to a CA in these files.
-        node.registerTlsMetrics(node.certificates().watch("clients", files, false, certificate::install));
+        boolean mustChainToOwnCa = false;
+        node.registerTlsMetrics(node.certificates().watch("clients", files, mustChainToOwnCa, certificate::install));
         for (FeatureContext.AfterOpening step : featureContext.afterOpening) {
             step.run(certificate);
         }

@@ -33,8 +33,8 @@ public record MemberLinks(
 
     public static MemberLinks open(NodeContext node) throws IOException {
         ServerConfig config = node.config();
-        // spiffeId("") is the prefix of all members' ids. A chaos experiment's fault can make the check drop messages.
-        MemberRevocationCheck revocationCheck = new MemberRevocationCheck(config.spiffeId(""), node.activeFault());
+        // A chaos experiment's fault can make the check drop messages.
+        MemberRevocationCheck revocationCheck = new MemberRevocationCheck(config.memberSpiffeIdPrefix(), node.activeFault());
         MemberTls tls = MemberTls.open(config, revocationCheck);
         MemberDirectory directory = new MemberDirectory(config);
         MemberChannels channels =

@@ -47,6 +47,8 @@ public record NodeContext(
         ActiveFault activeFault,
         ExecutorService executor,
         ShutdownStack shutdownStack) {
+    private static final long UNKNOWN_COMPACTION_BYTES = 0;
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
 
     /**
@@ -92,7 +94,8 @@ public record NodeContext(
         AccessFile principals = AccessFile.load(config.accessFile());
         if (!principals.hasAdmin() && config.initialState() == ServerConfig.InitialState.NEW) {
             LOG.warn(
-                    "The access file {} lists no administrator; add a principal with the scope mesh.admin, or a new registry will be unusable",
+                    "The access file {} lists no administrator; add a principal with the scope mesh.admin,"
+                            + " or a new registry will be unusable",
                     config.accessFile());
         }
         return principals;
@@ -120,8 +123,7 @@ public record NodeContext(
                         "free disk space",
                         currentConfig -> currentConfig.storage().freeBytesMin()),
                 metrics.counter("meshkit_disk_refused_total"));
-        // The 0 is the temporary space needed for compactions, which is not known yet.
-        gate.updateLocal(freeBytes(), 0);
+        gate.updateLocal(freeBytes(), UNKNOWN_COMPACTION_BYTES);
         return gate;
     }
 

@@ -1,4 +1,6 @@
 package io.meshkit.server.wiring;
+import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 import io.meshkit.server.observe.Logging;
 import io.meshkit.server.observe.TlsControl;
@@ -15,8 +17,9 @@ record ReloadFeature(Reloader reloader) {
         NodeContext node = api.node;
         reloader.startAuditing(api.replica.self().value(), api.nodeServices::submit, node.executor());
         reloader.register(node.metrics());
-        // The arguments select the configured log level, apply a new level, and read the one in effect.
-        node.liveConfig().register("log", currentConfig -> currentConfig.log().level(), Logging::level, Logging::level);
+        Consumer<String> applyLevel = Logging::level;
+        Supplier<String> levelInEffect = Logging::level;
+        node.liveConfig().register("log", currentConfig -> currentConfig.log().level(), applyLevel, levelInEffect);
         api.handlers.putAll(new ReloadRpcHandlers(node.config().node(), reloader).handlers());
         api.routes.add(new TlsControl(node.certificates(), node.clock()).route());
     }

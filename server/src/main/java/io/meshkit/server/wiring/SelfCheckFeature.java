@@ -32,7 +32,6 @@ final class SelfCheckFeature {
         featureContext.handlers.putAll(new ProbeRpcHandlers(node.probes()).handlers());
         ProbeStreams streams = new ProbeStreams(node.probes(), featureContext.clientState.access());
         featureContext.addStreams("streams of probes", streams.bindService(), streams);
-        // Runs once the node's ports are open. The argument is the action that injects an expired certificate.
         featureContext.afterOpening.add(expiredCertificateFault -> {
             startProbes(node, featureContext.nodeServices);
             startExperiments(featureContext, steadyState, expiredCertificateFault);

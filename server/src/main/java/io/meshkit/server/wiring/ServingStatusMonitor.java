@@ -77,7 +77,8 @@ final class ServingStatusMonitor implements AutoCloseable {
         server.health().setStatus(HealthChecks.SERVICE, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
         if (partitioned && !wasPartitioned) {
             LOG.warn(
-                    "No leader has been known for {} ms; draining client connections so that clients move to another node",
+                    "No leader has been known for {} ms;"
+                            + " draining client connections so that clients move to another node",
                     partitionedAfterMs);
             // Send GOAWAY on every connection.
             server.drainConnections(session -> true);

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ServiceResources {
+    private static final String NO_SUBSET = "";
+
     private final ResolvedService resolution;
     private final String name;
     private final Routing routing;
@@ -51,8 +53,7 @@ final class ServiceResources {
         String host = ServiceRules.dnsName(name);
         this.hostByName = Suppliers.memoize(
                 () -> resolution.hasHostName() ? buildVirtualHost(List.of(host, host + ":*")) : ByteString.EMPTY);
-        // The empty subset name gives the service's default cluster.
-        addCluster("");
+        addCluster(NO_SUBSET);
         service().getSubsetsList().forEach(subset -> addCluster(subset.getName()));
         if (!service().getShardNamespace().isEmpty()) {
             // A service that routes by shard has one Envoy cluster per peer, and an empty one for shards that no peer

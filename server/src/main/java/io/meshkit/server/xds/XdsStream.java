@@ -88,7 +88,8 @@ final class XdsStream implements StreamObserver<byte[]> {
                 service.metrics().recordRejected(type);
                 if (isFirst) {
                     // The reason is not logged, because it may quote the resource. "mesh services status" shows it.
-                    LOG.warn("The xDS client {} rejected (NACK) an update of its {}. For the reason, run: omnirelay mesh services status", clientName, type.label());
+                    LOG.warn("The xDS client {} rejected (NACK) an update of its {}. For the reason, run:"
+                            + " omnirelay mesh services status", clientName, type.label());
                 }
             }
             // Applies the request's resource names to the subscription.

@@ -109,7 +109,8 @@ public final class Readiness {
         return RegistryException.of(
                 code,
                 message,
-                "Use another node, and check that a majority of the members are running and can reach each other: omnirelay quorum status");
+                "Use another node, and check that a majority of the members are running and can reach"
+                        + " each other: omnirelay quorum status");
     }
 
     public boolean isReady() {

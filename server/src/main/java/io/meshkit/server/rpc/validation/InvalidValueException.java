@@ -57,7 +57,8 @@ final class InvalidValueException extends RuntimeException {
     static InvalidValueException of(Duration duration) {
         return invalid(
                 "is not a valid duration: seconds is " + duration.getSeconds() + " and nanos is " + duration.getNanos(),
-                "Specify at most 10,000 years in seconds, and in nanos only the fraction of a second, with the same sign.");
+                "Specify at most 10,000 years in seconds, and in nanos only the fraction of a second,"
+                        + " with the same sign.");
     }
 
     static InvalidValueException of(EnumValueDescriptor unknownValue) {
