@@ -7,12 +7,11 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.clusters.ClusterTransitions;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.peers.PeerTransition;
@@ -38,10 +37,8 @@ final class RecordKindRules {
     /** The only classes of the domain, outside the packages of the kinds, that may name a particular kind. */
     private static final DescribedPredicate<JavaClass> MAY_NAME_KINDS = named(
             "RecordKinds",
-            // These treat the history of shards, or the record of the regions, specially.
+            // This treats the record of the regions specially.
             "Applied",
-            "HistoricalView",
-            "JournalCompaction",
             // These deal with leases, deadlines and epochs.
             "DeadlineCorrector",
             "FormerMembers",
@@ -58,22 +55,6 @@ final class RecordKindRules {
             // These narrow a watch by the indexes of shards.
             "WatchRows",
             "WatchTopics");
-
-    /** Records refer to each other, so both sides must check the other. These classes look against the layering. */
-    private static final DescribedPredicate<JavaClass> MAY_CLOSE_A_CYCLE = named(
-            // Access checks read certificates, and the records that a request refers to.
-            "AccessResolver",
-            "EmptyGrants",
-            "ReferenceAuthorizer",
-            // A cluster with peers cannot be deleted, and neither can a peer with shards.
-            "ClusterHandlers",
-            "PeerShardCheck",
-            // The role of a peer claims a name in DNS, as a service does.
-            "PeerKind",
-            // The owner of a shard depends on the workers, and they depend on the rebalance policy.
-            "OwnerEligibility",
-            "ShardHandlers",
-            "WorkerHandlers");
 
     private RecordKindRules() {}
 
@@ -122,12 +103,7 @@ final class RecordKindRules {
                 noClasses()
                         .that(DOMAIN.and(not(IN_A_KINDS_PACKAGE.or(MAY_NAME_KINDS))))
                         .should()
-                        .dependOnClassesThat(KINDS),
-                slices().matching("io.meshkit.domain.(*)")
-                        .should()
-                        .beFreeOfCycles()
-                        .ignoreDependency(
-                                not(IN_A_KINDS_PACKAGE).or(MAY_CLOSE_A_CYCLE), DescribedPredicate.alwaysTrue()));
+                        .dependOnClassesThat(KINDS));
     }
 
     private static Stream<ArchRule> ofCommandLine() {

@@ -2,24 +2,21 @@ package io.meshkit.domain;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Dedupe;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.Operations;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Command;
-import io.meshkit.v1.Credential;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.TransactionOperation;
 import io.meshkit.v1.TransactionOperation.OperationCase;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Converts between the request message of a mutation RPC and a {@link Command}, the form in which it is stored in the
@@ -28,15 +25,11 @@ import java.util.TreeMap;
  * <p>The mapping is derived from the protobuf descriptors, so a new RPC needs no change here.
  */
 public final class Commands {
-    private static final OneofDescriptor OPERATION =
-            Command.getDescriptor().getOneofs().getFirst();
-    private static final TreeMap<String, FieldDescriptor> OPERATION_FIELDS = fieldsByMessageName(OPERATION);
-
     private Commands() {}
 
     /** Returns true if the message is a mutation request, which a command can carry. */
     public static boolean isMutation(Descriptor request) {
-        return OPERATION_FIELDS.containsKey(request.getFullName());
+        return Operations.isMutation(request);
     }
 
     /**
@@ -45,18 +38,12 @@ public final class Commands {
      * @param principal the system identity to record, which begins with {@code meshkit:}
      */
     public static Command wrapAsSystem(Message request, String principal) {
-        return wrap(
-                request,
-                new Caller(
-                        principal,
-                        Credential.newBuilder().setMethod(Caller.SYSTEM).build()));
+        return Operations.wrapAsSystem(request, principal);
     }
 
     /** Wraps a request together with the caller's principal and credential. */
     public static Command wrap(Message request, Caller caller) {
-        return wrap(request, caller.principal()).toBuilder()
-                .setCredential(caller.credential())
-                .build();
+        return Operations.wrap(request, caller);
     }
 
     /** Returns true if a client may send the command: it is a public RPC and claims no system identity. */
@@ -73,16 +60,7 @@ public final class Commands {
      * @throws IllegalArgumentException if the request is not a mutation
      */
     public static Command wrap(Message request, String principal) {
-        FieldDescriptor field =
-                OPERATION_FIELDS.get(request.getDescriptorForType().getFullName());
-        if (field == null) {
-            throw new IllegalArgumentException(
-                    "not a mutation: " + request.getDescriptorForType().getFullName());
-        }
-        return Command.newBuilder()
-                .setPrincipal(principal)
-                .setField(field, request)
-                .build();
+        return Operations.wrap(request, principal);
     }
 
     /**
@@ -91,7 +69,7 @@ public final class Commands {
      * @throws IllegalStateException if this version does not know the request; that must halt the replica
      */
     public static Message operation(Command command) {
-        return (Message) command.getField(operationField(command));
+        return Operations.operation(command);
     }
 
     /**
@@ -100,7 +78,7 @@ public final class Commands {
      * @throws IllegalStateException if not; that must halt the replica
      */
     static void requireKnown(Command command) {
-        operationField(command);
+        Operations.operationField(command);
         FeatureLevel.requireKnown(command.getRaiseFeatureLevel());
         for (TransactionOperation step : command.getTransact().getOperationsList()) {
             if (step.getOperationCase() == OperationCase.OPERATION_NOT_SET
@@ -125,16 +103,6 @@ public final class Commands {
                         "upgrade every member, then: omnirelay quorum upgrade finalize"));
     }
 
-    /** Returns the command's field that holds the operation; its number is stable and never reused. */
-    static FieldDescriptor operationField(Command command) {
-        FieldDescriptor field = command.getOneofFieldDescriptor(OPERATION);
-        if (field == null) {
-            throw new IllegalStateException("command without an operation that this version knows; unknown fields: "
-                    + command.getUnknownFields().asMap().keySet());
-        }
-        return field;
-    }
-
     /** Returns the empty response message of the command's RPC. */
     public static Message responsePrototype(Command command) {
         return CommandHandlers.forRequest(operation(command)).responsePrototype();
@@ -157,7 +125,7 @@ public final class Commands {
         MutationOptions options =
                 Requests.options(operation).toBuilder().setRequestId(requestId).build();
         return command.toBuilder()
-                .setField(operationField(command), Requests.withOptions(operation, options))
+                .setField(Operations.operationField(command), Requests.withOptions(operation, options))
                 .clearPayloadHash()
                 .build();
     }
@@ -174,14 +142,6 @@ public final class Commands {
 
     @SuppressWarnings("unchecked")
     private static <Q extends Message> ByteString payloadHash(CommandHandler<Q> handler, Command command) {
-        return Dedupe.payloadHash(handler, operationField(command).getNumber(), (Q) operation(command));
-    }
-
-    private static TreeMap<String, FieldDescriptor> fieldsByMessageName(OneofDescriptor oneof) {
-        TreeMap<String, FieldDescriptor> fields = new TreeMap<>();
-        for (FieldDescriptor field : oneof.getFields()) {
-            fields.put(field.getMessageType().getFullName(), field);
-        }
-        return fields;
+        return Dedupe.payloadHash(handler, Operations.operationField(command).getNumber(), (Q) operation(command));
     }
 }

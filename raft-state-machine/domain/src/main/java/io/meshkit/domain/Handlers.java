@@ -2,6 +2,7 @@ package io.meshkit.domain;
 
 import io.meshkit.domain.access.SystemHandlers;
 import io.meshkit.domain.audit.AuditQueries;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.failover.FailoverHandler;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.leases.SettleLeasesHandler;
@@ -16,7 +17,7 @@ import io.meshkit.domain.upkeep.UpkeepHandlers;
  * handlers, and this class adds those that belong to no single type, such as transactions and restore.
  */
 final class Handlers {
-    static final HandlerTable ALL = new HandlerTable();
+    static final HandlerTable ALL = new HandlerTable(RecordKinds.CATALOG);
 
     static {
         RecordKinds.ALL.forEach(kind -> kind.register(ALL));

@@ -2,6 +2,7 @@ package io.meshkit.domain;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.ReadMemory;
@@ -36,6 +37,6 @@ public final class Queries {
         if (handler == null) {
             throw new IllegalArgumentException("not a query: " + type.getFullName());
         }
-        return handler.run(view, request, memory);
+        return handler.run(RecordKinds.CATALOG, view, request, memory);
     }
 }

@@ -3,20 +3,22 @@ package io.meshkit.domain;
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessGate;
 import io.meshkit.domain.budget.Budget;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.DocumentRules;
 import io.meshkit.domain.kernel.EntryApplier;
-import io.meshkit.domain.kernel.FeatureGatedFields;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.kernel.RecordReferences;
 import io.meshkit.domain.leadership.Fencing;
-import io.meshkit.domain.outcomes.RecordReferences;
-import io.meshkit.domain.ownership.ShardHolders;
 import io.meshkit.domain.policies.PolicyGate;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.Operations;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.domain.shards.ShardHolders;
+import io.meshkit.domain.usage.PrincipalAccounts;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DocumentRules;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;
@@ -50,8 +52,7 @@ public final class RegistryStateMachine {
     /** The tables whose rows are usually read before they are changed, and are therefore worth caching. */
     public static final List<Table> REREAD_TABLES = List.of(Tables.RECORDS, Tables.LEASES, Tables.META);
 
-    private final DomainLimits limits;
-    private final DocumentRules rules;
+    private final EntryApplier.Environment environment;
     /** Used by the apply thread only. */
     private final AccessGate accessGate = new AccessGate();
     /** Used by the apply thread only. */
@@ -72,8 +73,7 @@ public final class RegistryStateMachine {
     }
 
     private RegistryStateMachine(DomainLimits limits, DocumentRules rules) {
-        this.limits = limits;
-        this.rules = rules;
+        this.environment = new EntryApplier.Environment(limits, rules, RecordKinds.CATALOG, PrincipalAccounts::new);
     }
 
     /**
@@ -92,11 +92,10 @@ public final class RegistryStateMachine {
         requireNotYetApplied(view, position);
         EntryApplier applier = new EntryApplier(
                 view,
-                limits,
+                environment,
                 RegistryStateMachine::checkFencing,
                 accessGate,
                 policyGate,
-                rules,
                 entry.getLeaderTimeMs(),
                 position.term(),
                 position.index());
@@ -183,11 +182,10 @@ public final class RegistryStateMachine {
     private EntryApplier readOnlyApplier(StoreView view, long nowMs) {
         return new EntryApplier(
                 view,
-                limits,
+                environment,
                 RegistryStateMachine::checkFencing,
                 AccessGate::resolveUncached,
                 PolicyGate::readUncached,
-                rules,
                 nowMs,
                 0,
                 0);
@@ -213,7 +211,7 @@ public final class RegistryStateMachine {
         return new EntryApplier.Request<>(
                 handler,
                 (Q) Commands.operation(command),
-                Commands.operationField(command).getNumber(),
+                Operations.operationField(command).getNumber(),
                 command.getPayloadHash(),
                 Caller.of(command),
                 validate(handler, command));

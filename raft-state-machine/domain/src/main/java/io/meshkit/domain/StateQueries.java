@@ -1,7 +1,7 @@
 package io.meshkit.domain;
 
 import com.google.protobuf.ByteString;
-import io.meshkit.domain.bootstrap.CredentialHashes;
+import io.meshkit.domain.access.CredentialHashes;
 import io.meshkit.domain.bootstrap.LostRenewals;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.QueryHandler;

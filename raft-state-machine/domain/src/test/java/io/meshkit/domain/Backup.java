@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.domain.bootstrap.CredentialHashes;
+import io.meshkit.domain.access.CredentialHashes;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.validation.Check;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.replication.BackfillDiff;
@@ -238,7 +239,7 @@ public final class Mesh {
         BackfillRequest step =
                 BackfillRequest.newBuilder().setBackfillId("b-" + ++requests).build();
         accepted(registry.apply(system(step.toBuilder().setBegin(record).build())));
-        BackfillDiff diff = new BackfillDiff(record.getScope(), records(source).iterator());
+        BackfillDiff diff = new BackfillDiff(RecordKinds.CATALOG, record.getScope(), records(source).iterator());
         for (var part = diff.next(registry.store); !part.isEmpty(); part = diff.next(registry.store)) {
             accepted(registry.apply(system(step.toBuilder().addAllRecords(part).build())));
         }

@@ -1,7 +1,7 @@
 package io.meshkit.domain;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.LeaseStep;
 import io.meshkit.v1.MutationOptions;

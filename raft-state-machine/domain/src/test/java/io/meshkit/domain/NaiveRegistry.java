@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
-import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;

@@ -1,4 +1,5 @@
 package io.meshkit.domain;
+import io.meshkit.domain.catalog.RecordKinds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import io.meshkit.api.DownReasons;
-import io.meshkit.domain.kernel.FeatureGatedFields;
 import io.meshkit.domain.services.ServiceSelector;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;

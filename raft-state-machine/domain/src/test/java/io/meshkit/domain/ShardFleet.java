@@ -2,7 +2,7 @@ package io.meshkit.domain;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
-import io.meshkit.domain.ownership.ShardHolders;
+import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.rebalance.DepartingPeers;
 import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.domain.rows.Bytes;

@@ -1,6 +1,7 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.rpc.RpcRule;
 
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.LabelSelector;

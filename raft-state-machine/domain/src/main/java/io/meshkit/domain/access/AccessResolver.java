@@ -7,8 +7,9 @@ import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import com.google.protobuf.Timestamp;
-import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.StorageException;
@@ -31,15 +32,6 @@ import org.jspecify.annotations.Nullable;
  * at the credential's maximum scope.
  */
 public final class AccessResolver {
-    /** The credential method of tokens that the registry has issued. */
-    public static final String TOKEN_METHOD = "token";
-
-    /** The credential method of client certificates; the credential's id is the serial number. */
-    public static final String MTLS_METHOD = "mtls";
-
-    /** The credential method of join tokens, which can only be exchanged for a certificate and have no bindings. */
-    public static final String JOIN_METHOD = "join";
-
     private AccessResolver() {}
 
     /** Returns the caller's permissions. They do not depend on the time, and stay valid until access records change. */
@@ -53,7 +45,7 @@ public final class AccessResolver {
             // The command does not record the caller's authentication method.
             return Grants.invalid(caller, "the command says nothing of what its sender authenticated by");
         }
-        if (caller.credential().getMethod().equals(TOKEN_METHOD)) {
+        if (caller.credential().getMethod().equals(Caller.TOKEN_METHOD)) {
             AccessToken token = token(view, caller);
             if (token == null) {
                 return Grants.invalid(caller, "the token was revoked");
@@ -62,11 +54,11 @@ public final class AccessResolver {
             expiresAtMs = expiresAtMs(token.hasExpiresAt(), token.getExpiresAt());
             scopeMax = orAdmin(token.getScopeMax());
         }
-        if (caller.credential().getMethod().equals(MTLS_METHOD) && isRevoked(view, caller)) {
+        if (caller.credential().getMethod().equals(Caller.MTLS_METHOD) && isRevoked(view, caller)) {
             return Grants.invalid(caller, "certificate " + caller.credential().getId() + " was revoked");
         }
         List<Grant> grants = new ArrayList<>();
-        if (caller.credential().getMethod().equals(JOIN_METHOD)) {
+        if (caller.credential().getMethod().equals(Caller.JOIN_METHOD)) {
             return Grants.of(caller, grants, expiresAtMs);
         }
         addGrants(view, BindingKind.byPrincipalPrefix(caller.principal()), scopeMax, grants);
@@ -88,7 +80,7 @@ public final class AccessResolver {
 
     /** Returns the record of the caller's token, or null if it was revoked or the caller uses another credential. */
     public static @Nullable AccessToken token(StoreView view, Caller caller) {
-        if (!caller.credential().getMethod().equals(TOKEN_METHOD)) {
+        if (!caller.credential().getMethod().equals(Caller.TOKEN_METHOD)) {
             return null;
         }
         AccessToken token = TOKEN.get(view, TOKEN.ref(caller.credential().getId()));

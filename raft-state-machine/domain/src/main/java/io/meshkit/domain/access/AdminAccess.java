@@ -1,4 +1,5 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.rpc.RpcRule;
 
 import static io.meshkit.domain.access.BindingKind.BINDING;
 

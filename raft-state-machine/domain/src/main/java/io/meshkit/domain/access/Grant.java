@@ -1,4 +1,5 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.rpc.RpcRule;
 
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;

@@ -1,9 +1,10 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.rpc.RpcRule;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authority;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Errors;

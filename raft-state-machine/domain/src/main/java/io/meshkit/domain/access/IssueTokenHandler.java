@@ -1,4 +1,5 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.records.TokenBatches;
 
 import static io.meshkit.domain.access.TokenKind.TOKEN;
 

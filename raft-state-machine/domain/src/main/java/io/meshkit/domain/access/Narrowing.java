@@ -1,4 +1,5 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.rpc.RpcRule;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;

@@ -1,9 +1,10 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.rpc.RpcRule;
 
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
 import static io.meshkit.domain.peers.PeerKind.PEER;
-import static io.meshkit.domain.rebalance.RebalancePolicyKind.REBALANCE_POLICY;
+import static io.meshkit.domain.rebalance.policy.RebalancePolicyKind.REBALANCE_POLICY;
 import static io.meshkit.domain.services.ServiceKind.SERVICE;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
@@ -14,7 +15,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.leadership.Fencing;
-import io.meshkit.domain.ownership.OwnerEligibility;
+import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.services.ServiceSelector;
 import io.meshkit.domain.shards.ShardKind;

@@ -3,7 +3,7 @@ package io.meshkit.domain.bootstrap;
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.access.TokenBatches;
+import io.meshkit.domain.records.TokenBatches;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.LogTime;

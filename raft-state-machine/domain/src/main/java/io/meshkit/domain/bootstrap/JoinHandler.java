@@ -3,10 +3,10 @@ package io.meshkit.domain.bootstrap;
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -56,7 +56,7 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
 
     @Override
     public Reply decide(CommandContext context, JoinRequest request) {
-        if (!context.caller().credential().getMethod().equals(AccessResolver.JOIN_METHOD)) {
+        if (!context.caller().credential().getMethod().equals(Caller.JOIN_METHOD)) {
             return new Reply.Rejected(Errors.of(
                     ErrorCode.FORBIDDEN,
                     context.principal() + " did not come with a join token",

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class JoinTokenKind extends AbstractRecordKind<JoinToken> {
     public static final JoinTokenKind JOIN_TOKEN = new JoinTokenKind();
 
-    static final SecretRows SECRETS = new SecretRows("join-secret/");
+    public static final SecretRows SECRETS = new SecretRows("join-secret/");
 
     private JoinTokenKind() {
         super(

@@ -4,10 +4,10 @@ import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
@@ -96,7 +96,7 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
     private static @Nullable WorkloadCertificate presentedCertificate(
             CommandContext context, RenewCertificateRequest request) {
         Credential credential = context.caller().credential();
-        if (!credential.getMethod().equals(AccessResolver.MTLS_METHOD)) {
+        if (!credential.getMethod().equals(Caller.MTLS_METHOD)) {
             return null;
         }
         WorkloadCertificate storedCertificate = CERTIFICATE.get(context.view(), CERTIFICATE.ref(credential.getId()));

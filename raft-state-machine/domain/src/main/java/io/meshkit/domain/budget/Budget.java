@@ -2,7 +2,7 @@ package io.meshkit.domain.budget;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;

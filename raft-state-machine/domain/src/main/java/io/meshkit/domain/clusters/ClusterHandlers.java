@@ -9,10 +9,10 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.kernel.Requests;
 import io.meshkit.domain.kernel.Topology;
-import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.FieldMasks;
@@ -264,7 +264,7 @@ public final class ClusterHandlers {
         if (current.getState() == ClusterState.CLUSTER_STATE_ACTIVE) {
             return Decision.refuse(Errors.precondition("cluster " + id + " is ACTIVE", "demote or drain it first"));
         }
-        int peerCount = IndexScans.count(context.view(), PeerKind.byClusterPrefix(id));
+        int peerCount = IndexScans.count(context.view(), RowKeys.referencesPrefix(RowKeys.PEERS_BY_CLUSTER, id));
         if (peerCount > 0) {
             return Decision.refuse(Errors.precondition(
                     "cluster " + id + " has " + IndexScans.formatCount(peerCount) + " peers",

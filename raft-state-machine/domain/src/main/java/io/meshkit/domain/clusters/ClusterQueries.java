@@ -2,7 +2,7 @@ package io.meshkit.domain.clusters;
 
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 
-import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.Filters;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
@@ -62,7 +62,7 @@ public final class ClusterQueries {
                         view,
                         request,
                         request.getPage(),
-                        ListClustersResponse.newBuilder().setFailoverEpoch(StateMeta.failoverEpoch(view)),
+                        ListClustersResponse.newBuilder().setFailoverEpoch(StateRows.read(view).getFailoverEpoch()),
                         check);
     }
 

@@ -120,7 +120,7 @@ public final class ConfigHistory {
      *
      * @param overlay the store with the current command's pending writes
      */
-    public static void moveToHistoryTable(Overlay overlay, List<AuditEntry> compactedEntries) {
+    static void moveToHistoryTable(Overlay overlay, List<AuditEntry> compactedEntries) {
         TreeMap<String, TreeMap<Long, ConfigVersionRow>> rowsByDocument = new TreeMap<>();
         TreeSet<String> deletedNames = new TreeSet<>();
         for (AuditEntry entry : compactedEntries) {

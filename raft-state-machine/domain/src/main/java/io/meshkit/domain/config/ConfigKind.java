@@ -1,15 +1,19 @@
 package io.meshkit.domain.config;
 
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.RegistryRecord;
+import java.util.List;
 
 /**
  * Defines how config documents (named text files or JSON objects) are stored, keyed by name. Their JSON content stays
@@ -73,5 +77,12 @@ public final class ConfigKind extends AbstractRecordKind<ConfigDocument> {
     @Override
     public long countMax(DomainLimits limits) {
         return limits.configsMax();
+    }
+
+    @Override
+    public void onJournalCompacted(Overlay overlay, List<AuditEntry> removedEntries, int featureLevel) {
+        if (featureLevel >= FeatureLevel.CONFIG_FILES) {
+            ConfigHistory.moveToHistoryTable(overlay, removedEntries);
+        }
     }
 }

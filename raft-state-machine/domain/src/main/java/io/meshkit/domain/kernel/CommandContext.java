@@ -4,12 +4,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.kernel.EntryApplier.Environment;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.usage.RecordAccounts;
-import io.meshkit.domain.usage.StorageCharges;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.domain.validation.DocumentRules;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
@@ -44,8 +46,7 @@ public final class CommandContext {
     private final Overlay overlay;
     private final StateCounters counters;
     private final RegionContext region;
-    private final DomainLimits limits;
-    private final DocumentRules rules;
+    private final Environment environment;
     private final Caller caller;
     private final CommandChecks checks;
     private final MutationOptions options;
@@ -62,8 +63,7 @@ public final class CommandContext {
     CommandContext(
             StoreView view,
             StateCounters counters,
-            DomainLimits limits,
-            DocumentRules rules,
+            Environment environment,
             Caller caller,
             Authority authority,
             Policies policies,
@@ -77,8 +77,7 @@ public final class CommandContext {
         this.meteredView = budget.meter(overlay);
         this.counters = counters.copy();
         this.region = new RegionContext(overlay, this.counters);
-        this.limits = limits;
-        this.rules = rules;
+        this.environment = environment;
         this.caller = caller;
         this.checks = new CommandChecks(operation, authority, policies, this.counters, region);
         this.stagedChanges = new StagedChanges(overlay, this.counters, caller, budget);
@@ -95,7 +94,7 @@ public final class CommandContext {
     }
 
     public DomainLimits limits() {
-        return limits.withPeersMax(counters.peersMax);
+        return environment.limits().withPeersMax(counters.peersMax);
     }
 
     /** Sets the maximum number of peers (service instances). A changed limit creates an audit entry. */
@@ -105,7 +104,11 @@ public final class CommandContext {
     }
 
     public DocumentRules rules() {
-        return rules;
+        return environment.rules();
+    }
+
+    public KindCatalog kinds() {
+        return environment.kinds();
     }
 
     /** Returns the command's own options; inside a transaction, the options of the transaction. */
@@ -153,8 +156,7 @@ public final class CommandContext {
         return new CommandContext(
                 overlay,
                 counters,
-                limits,
-                rules,
+                environment,
                 caller,
                 authority(),
                 Policies.NONE,
@@ -424,12 +426,12 @@ public final class CommandContext {
     @Nullable
     ErrorDetail chargeStorage() {
         return counters.featureLevel >= FeatureLevel.STORAGE_CHARGES && createsRevision()
-                ? new StorageCharges(this, overlay, encodedChanges()).charge()
+                ? storageAccounts().charge(encodedChanges())
                 : null;
     }
 
-    public RecordAccounts recordAccounts() {
-        return new RecordAccounts(overlay);
+    public StorageAccounts storageAccounts() {
+        return environment.accounts().open(this, overlay);
     }
 
     /** Stages a row that is stored alongside a record, in any table. */
@@ -457,7 +459,7 @@ public final class CommandContext {
      * Stages the removal of a bounded number of journal (change history) rows before the revision. Creates no revision.
      */
     public void compactJournal(long keepFromRevision) {
-        JournalCompaction.run(overlay, counters, keepFromRevision);
+        JournalCompaction.run(overlay, kinds(), counters, keepFromRevision);
     }
 
     /** Returns the record as it would be stored, with its new header and derived fields. */

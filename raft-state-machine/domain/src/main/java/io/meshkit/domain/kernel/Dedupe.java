@@ -6,7 +6,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.outcomes.OutcomeAccount;
-import io.meshkit.domain.outcomes.RecordReferences;
 import io.meshkit.domain.outcomes.StoredRejections;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedParts;
@@ -133,6 +132,7 @@ public final class Dedupe {
      */
     static void putCharged(
             Overlay overlay,
+            KindCatalog kinds,
             byte[] key,
             DedupeRow.Builder row,
             EntryApplier.Request<?> request,
@@ -144,7 +144,7 @@ public final class Dedupe {
             StoredRejections.shorten(row);
         }
         // Replaces large records in the response with references to their rows.
-        RecordReferences.shrink(overlay, request.handler().responsePrototype().getDescriptorForType(), row);
+        RecordReferences.shrink(overlay, kinds, request.handler().responsePrototype().getDescriptorForType(), row);
         // The key is stored twice: in the outcome table and in the expiry table.
         long bytes = 2L * key.length + countedBytes(row.build(), counters.featureLevel) - freeBytes;
         if (bytes > 0 && !request.caller().isSystem()) {
@@ -197,14 +197,14 @@ public final class Dedupe {
      * Returns the stored response for a retry. Its records are omitted if they exceed the command's budget, the limit
      * on the data that one command may read and return.
      */
-    static CommandOutcome replay(StoreView view, DedupeRow row, CommandHandler<?> handler, Budget budget) {
+    static CommandOutcome replay(StoreView view, KindCatalog kinds, DedupeRow row, CommandHandler<?> handler, Budget budget) {
         // A row that an older release wrote may exceed the size limit. Strip such a row before charging the budget,
         // because all members must compute the same cost for it.
         CommandOutcome outcome = row.getOutcome().getResponse().size() > Budget.RESPONSE_BYTES_MAX
                 ? Outcomes.withResultOnly(handler, row.getOutcome())
                 : null;
         try {
-            outcome = outcome == null ? loadOutcome(budget.meter(view), row) : outcome;
+            outcome = outcome == null ? loadOutcome(budget.meter(view), kinds, row) : outcome;
             budget.chargeResponse(outcome.getResponse().size());
         } catch (Budget.ExceededException e) {
             outcome = Outcomes.withResultOnly(handler, row.getOutcome());
@@ -213,9 +213,9 @@ public final class Dedupe {
     }
 
     /** Returns the row's outcome, with the records that it refers to filled in. */
-    private static CommandOutcome loadOutcome(StoreView view, DedupeRow row) {
+    private static CommandOutcome loadOutcome(StoreView view, KindCatalog kinds, DedupeRow row) {
         return row.getReferencesCount() > 0
-                ? RecordReferences.restore(view, row)
+                ? RecordReferences.restore(view, kinds, row)
                 : new StoredOutcome(row.getOutcome(), row.getRecordRevision()).restore(view);
     }
 
@@ -223,7 +223,7 @@ public final class Dedupe {
      * Makes a stored outcome independent of a journal entry that is about to be compacted. The row gets its own copy of
      * a small record, or a reference to the current row of a large one.
      */
-    static void detachFromJournalEntry(Overlay overlay, AuditEntry entry, int featureLevel) {
+    static void detachFromJournalEntry(Overlay overlay, KindCatalog kinds, AuditEntry entry, int featureLevel) {
         byte[] key = RowKeys.dedupe(entry.getActor(), entry.getRequestId());
         byte[] row = overlay.get(Tables.DEDUPE, key);
         if (row == null) {
@@ -240,10 +240,10 @@ public final class Dedupe {
             CommandOutcome outcome = storedRow.getOutcome();
             ByteString response =
                     EncodedParts.prependField(StoredOutcome.RECORD_FIELD, Bytes.NONE, outcome.getResponse());
-            detached.addReferences(RecordReferences.newReference(record))
+            detached.addReferences(RecordReferences.newReference(kinds, record))
                     .setOutcome(Outcomes.of(response, outcome.getRevision()));
         } else {
-            detached.setOutcome(loadOutcome(overlay, storedRow));
+            detached.setOutcome(loadOutcome(overlay, kinds, storedRow));
         }
         overlay.put(Tables.DEDUPE, key, Bytes.of(detached.build()));
     }

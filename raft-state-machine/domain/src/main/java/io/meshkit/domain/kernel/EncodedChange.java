@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.domain.rows.JournalRows;
-import io.meshkit.domain.usage.StoredChange;
 import io.meshkit.v1.RecordChange;
 import java.io.IOException;
 import java.util.Arrays;
@@ -23,13 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param before the record's previous row, or null if there was none
  * @param after the record's new row, or null if it was removed
  */
-record EncodedChange(
+public record EncodedChange(
         RecordChange change,
         byte[] encodedKindAndName,
         int recordFieldNumber,
         byte @Nullable [] before,
-        byte @Nullable [] after)
-        implements StoredChange {
+        byte @Nullable [] after) {
 
     static <T extends Message> EncodedChange of(
             RecordRef<T> ref,

@@ -7,7 +7,10 @@ import io.meshkit.domain.budget.EntryBudget;
 import io.meshkit.domain.outcomes.OutcomeAccount;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DocumentRules;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
@@ -42,7 +45,7 @@ public final class EntryApplier {
     private final FencingCheck fencingCheck;
     private final AuthoritySource authoritySource;
     private final PolicySource policySource;
-    private final DocumentRules rules;
+    private final Environment environment;
     private final Overlay overlay;
     private StateCounters counters;
     private final long term;
@@ -55,6 +58,10 @@ public final class EntryApplier {
     private int appliedCommandCount;
     private long bufferedBytes;
     private boolean replacedState;
+
+    /** What the kernel needs from the layers above it for every command. It must be the same on all replicas. */
+    public record Environment(
+            DomainLimits limits, DocumentRules rules, KindCatalog kinds, StorageAccounts.Source accounts) {}
 
     /** Checks the fencing token in a command's options, whatever its RPC. */
     @FunctionalInterface
@@ -95,19 +102,18 @@ public final class EntryApplier {
      */
     public EntryApplier(
             StoreView view,
-            DomainLimits limits,
+            Environment environment,
             FencingCheck fencingCheck,
             AuthoritySource authoritySource,
             PolicySource policySource,
-            DocumentRules rules,
             long leaderTimeMs,
             long term,
             long index) {
-        this.limits = limits;
+        this.limits = environment.limits();
         this.fencingCheck = fencingCheck;
         this.authoritySource = authoritySource;
         this.policySource = policySource;
-        this.rules = rules;
+        this.environment = environment;
         this.overlay = new Overlay(view);
         this.counters = StateCounters.read(view);
         this.appliedCommandCount = StateRows.commandsApplied(view, index);
@@ -182,7 +188,7 @@ public final class EntryApplier {
         }
         DedupeRow.Builder row = Dedupe.newRow(payloadHash, evaluation.storedOutcome(), evaluation.origin());
         if (budgetEnabled) {
-            Dedupe.putCharged(overlay, key, row, request, evaluation.freeBytes(), limits, counters);
+            Dedupe.putCharged(overlay, environment.kinds(), key, row, request, evaluation.freeBytes(), limits, counters);
         } else {
             Dedupe.put(overlay, key, row, expiresAtMs());
             // Below the feature level BUDGET, older members apply every command whatever it costs, so this one must
@@ -235,7 +241,7 @@ public final class EntryApplier {
         if (!earlierAttempt.getPayloadHash().equals(payloadHash)) {
             return rejected(Dedupe.requestIdReusedError(options.getRequestId()));
         }
-        CommandOutcome outcome = Dedupe.replay(overlay, earlierAttempt, request.handler(), budget);
+        CommandOutcome outcome = Dedupe.replay(overlay, environment.kinds(), earlierAttempt, request.handler(), budget);
         if (!Authorization.mayNeedRedaction(request, outcome, counters.featureLevel)) {
             return outcome;
         }
@@ -518,8 +524,7 @@ public final class EntryApplier {
         return new CommandContext(
                 overlay,
                 counters,
-                limits,
-                rules,
+                environment,
                 caller,
                 authoritySource.resolve(overlay, counters.accessRevision, caller),
                 policySource.policiesFor(overlay, counters.policyRevision, caller),

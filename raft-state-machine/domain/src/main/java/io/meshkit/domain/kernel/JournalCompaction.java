@@ -1,16 +1,12 @@
 package io.meshkit.domain.kernel;
 
-import io.meshkit.domain.config.ConfigHistory;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.storage.Cursor;
 import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.RecordChange;
-import io.meshkit.v1.Shard;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +32,7 @@ final class JournalCompaction {
      *
      * @param overlay the store with the current command's pending writes
      */
-    static void run(Overlay overlay, StateCounters counters, long keepFromRevision) {
+    static void run(Overlay overlay, KindCatalog kinds, StateCounters counters, long keepFromRevision) {
         long oldestRevision = Math.max(1, counters.oldestAuditRevision);
         long endRevision = Math.min(keepFromRevision, counters.revision);
         long bytes = 0;
@@ -55,11 +51,11 @@ final class JournalCompaction {
             return;
         }
         for (AuditEntry entry : removedEntries) {
-            Dedupe.detachFromJournalEntry(overlay, entry, counters.featureLevel);
+            Dedupe.detachFromJournalEntry(overlay, kinds, entry, counters.featureLevel);
             remove(overlay, entry);
         }
-        if (counters.featureLevel >= FeatureLevel.CONFIG_FILES) {
-            ConfigHistory.moveToHistoryTable(overlay, removedEntries);
+        for (RecordKind<?> kind : kinds.all()) {
+            kind.onJournalCompacted(overlay, removedEntries, counters.featureLevel);
         }
         AuditEntry last = removedEntries.getLast();
         counters.journalBytes = Math.max(0, counters.journalBytes - bytes);
@@ -70,32 +66,5 @@ final class JournalCompaction {
     private static void remove(Overlay overlay, AuditEntry entry) {
         overlay.delete(Tables.JOURNAL, RowKeys.journal(entry.getRevision()));
         RowKeys.auditIndex(entry).forEach(key -> overlay.delete(Tables.INDEX, key));
-        for (RecordChange change : entry.getChangesList()) {
-            Shard shard = change.hasAfter()
-                    ? change.getAfter().getShard()
-                    : change.getBefore().getShard();
-            if (!shard.getShardId().isEmpty()) {
-                removeHistory(overlay, shard, entry.getRevision());
-            }
-        }
-    }
-
-    /** Removes the shard's history rows up to the revision, except its last one. */
-    private static void removeHistory(Overlay overlay, Shard shard, long revision) {
-        byte[] prefix = ShardKind.historyPrefix(shard.getNamespace(), shard.getShardId());
-        List<byte[]> historyKeys = new ArrayList<>();
-        byte[] last = RowKeys.withRevision(prefix, Long.MAX_VALUE);
-        try (Cursor cursor = overlay.scan(Tables.HISTORY, RowKeys.withRevision(prefix, 0), last)) {
-            while (cursor.next()) {
-                historyKeys.add(cursor.key());
-                if (RowKeys.revisionOf(cursor.key()) > revision) {
-                    break;
-                }
-            }
-        }
-        // Keep the last key found: it is either newer than the revision, or the shard's newest row.
-        for (byte[] key : historyKeys.subList(0, Math.max(0, historyKeys.size() - 1))) {
-            overlay.delete(Tables.HISTORY, key);
-        }
     }
 }

@@ -1,4 +1,5 @@
 package io.meshkit.domain.kernel;
+import io.meshkit.domain.rpc.Requests;
 
 import com.google.protobuf.Message;
 import io.meshkit.v1.MutationOptions;

@@ -1,4 +1,5 @@
 package io.meshkit.domain.kernel;
+import io.meshkit.domain.rpc.Requests;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;

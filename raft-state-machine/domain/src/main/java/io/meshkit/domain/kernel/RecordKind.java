@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -11,6 +12,7 @@ import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegistryRecord;
@@ -100,6 +102,12 @@ public interface RecordKind<T extends Message> {
 
     /** Called when a record is created, changed or removed, to update the additional rows that depend on it. */
     default void onChange(CommandContext context, RecordRef<T> ref, @Nullable T before, @Nullable T after) {}
+
+    /** Called when compaction has removed these journal entries, oldest first, to update the kind's history rows. */
+    default void onJournalCompacted(Overlay overlay, List<AuditEntry> removedEntries, int featureLevel) {}
+
+    /** Removes from a view of the past the history row, if any, that the record's change at this revision added. */
+    default void undoHistory(Overlay pastView, T record, long revision) {}
 
     /** Returns true if the candidate changes nothing; of the header only labels and annotations are compared. */
     default boolean sameContent(T current, T candidate) {

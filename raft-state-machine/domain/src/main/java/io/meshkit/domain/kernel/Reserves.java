@@ -1,4 +1,5 @@
 package io.meshkit.domain.kernel;
+import io.meshkit.domain.rpc.Caller;
 
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Overlay;

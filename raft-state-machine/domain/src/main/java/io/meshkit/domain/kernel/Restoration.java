@@ -72,7 +72,7 @@ public final class Restoration {
         indexTags.forEach(tag -> overlay.clear(KeyRange.tag(Tables.INDEX, tag)));
         resetCount(kind.name());
         if (counters.featureLevel >= FeatureLevel.STORAGE_CHARGES) {
-            context.recordAccounts().clear();
+            context.storageAccounts().clear();
         }
     }
 
@@ -165,7 +165,7 @@ public final class Restoration {
         kind.indexKeys(record, counters.featureLevel).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
         counters.adjustCount(kind.name(), 1);
         if (counters.featureLevel >= FeatureLevel.STORAGE_CHARGES) {
-            context.recordAccounts().startRecount();
+            context.storageAccounts().startRecount();
         }
         // A record with an origin is replicated between regions. Track the highest revision that any region has
         // assigned.

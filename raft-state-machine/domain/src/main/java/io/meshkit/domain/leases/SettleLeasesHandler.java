@@ -1,11 +1,11 @@
 package io.meshkit.domain.leases;
 
 import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
-import static io.meshkit.domain.ownership.WorkerKind.WORKER;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * outcomes, so it is deleted with the last of them.
  */
 public final class OutcomeAccount {
+    /** The size of an ordinary outcome, which is not charged to a command that changes records. */
+    public static final int FREE_BYTES = 4 << 10;
+
     /** The key prefix of accounts. No request id has it, so the expiry table can hold both kinds of key. */
     private static final String PREFIX = "/outcomes/";
 
@@ -85,7 +88,7 @@ public final class OutcomeAccount {
 
     /** Returns the bytes that are not charged for the outcome of a revision with that many changes. */
     public static long freeBytes(int changes) {
-        return RecordReferences.INLINE_BYTES_MAX + (long) changes * FREE_BYTES_PER_CHANGE;
+        return FREE_BYTES + (long) changes * FREE_BYTES_PER_CHANGE;
     }
 
     /**

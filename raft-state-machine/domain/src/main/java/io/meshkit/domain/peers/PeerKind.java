@@ -11,7 +11,6 @@ import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.services.DnsNames;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
@@ -90,7 +89,7 @@ public final class PeerKind extends AbstractRecordKind<Peer> {
 
     /** Returns the key prefix of the index rows of a cluster's peers; the peer's id follows. */
     public static byte[] byClusterPrefix(String clusterId) {
-        return new KeyWriter().tag(RowKeys.PEERS_BY_CLUSTER).text(clusterId).toBytes();
+        return RowKeys.referencesPrefix(RowKeys.PEERS_BY_CLUSTER, clusterId);
     }
 
     @Override
@@ -121,7 +120,7 @@ public final class PeerKind extends AbstractRecordKind<Peer> {
      */
     @Override
     public void onChange(CommandContext context, RecordRef<Peer> ref, @Nullable Peer before, @Nullable Peer after) {
-        DnsNames.peerChanged(context, before, after);
+        RoleDnsNames.peerChanged(context, before, after);
         long oldLeaseId = before == null ? 0 : before.getLease().getId();
         long newLeaseId = after == null ? 0 : after.getLease().getId();
         if (oldLeaseId == newLeaseId) {

@@ -1,7 +1,7 @@
 package io.meshkit.domain.peers;
 
 import io.meshkit.domain.rows.IndexScans;
-import io.meshkit.domain.shards.ShardKind;
+import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
@@ -16,9 +16,9 @@ public final class PeerShardCheck {
 
     /** Returns an error if the peer still owns, leads or holds shards, otherwise null. */
     public static @Nullable ErrorDetail checkNoShards(StoreView view, String peer) {
-        int ownedCount = IndexScans.count(view, ShardKind.byOwnerPrefix(peer));
-        int ledCount = IndexScans.count(view, ShardKind.byLeaderPrefix(peer));
-        int heldCount = IndexScans.count(view, ShardKind.byHolderPrefix(peer));
+        int ownedCount = IndexScans.count(view, RowKeys.referencesPrefix(RowKeys.SHARDS_BY_OWNER, peer));
+        int ledCount = IndexScans.count(view, RowKeys.referencesPrefix(RowKeys.SHARDS_BY_LEADER, peer));
+        int heldCount = IndexScans.count(view, RowKeys.referencesPrefix(RowKeys.SHARDS_BY_HOLDER, peer));
         if (ownedCount == 0 && ledCount == 0 && heldCount == 0) {
             return null;
         }

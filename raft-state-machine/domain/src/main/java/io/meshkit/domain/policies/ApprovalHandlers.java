@@ -4,7 +4,6 @@ import static io.meshkit.domain.policies.ApprovalKind.APPROVAL;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.Commands;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.Authorization;
 import io.meshkit.domain.kernel.CommandContext;
@@ -13,7 +12,8 @@ import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
-import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.rpc.Operations;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -180,7 +180,7 @@ public final class ApprovalHandlers {
         if (command == null) {
             throw new IllegalStateException("approval " + approval.getId() + " without its mutation");
         }
-        Message mutation = Commands.operation(command);
+        Message mutation = Operations.operation(command);
         Authorization.Trial trial = Authorization.runTrial(context, handlers.apply(mutation), mutation);
         ErrorDetail forbidden = trial.permissionError();
         if (forbidden != null) {

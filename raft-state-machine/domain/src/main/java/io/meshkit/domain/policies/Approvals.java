@@ -5,11 +5,11 @@ import static io.meshkit.domain.policies.ApprovalKind.APPROVAL;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.Commands;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Mutation;
-import io.meshkit.domain.kernel.Requests;
 import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.rpc.Operations;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
@@ -146,7 +146,7 @@ final class Approvals {
                 .setMutationSha256(UnsafeByteOperations.unsafeWrap(mutation.sha256()))
                 .setApprovalsRequired(requiredVotes)
                 .setExpiresAt(Times.timestamp(context.timeMs() + ttlMs));
-        ApprovalKind.putMutation(context, id, Commands.wrap(context.command(), requester));
+        ApprovalKind.putMutation(context, id, Operations.wrap(context.command(), requester));
         context.runUnchecked(() -> context.create(APPROVAL.ref(id), approval.build()));
         return null;
     }

@@ -3,9 +3,9 @@ package io.meshkit.domain.query;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.rows.Bytes;
@@ -14,14 +14,12 @@ import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
-import io.meshkit.v1.Shard;
 import io.meshkit.v1.StateRow;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -54,11 +52,11 @@ public final class HistoricalView {
     }
 
     /** Returns the state at the revision, or the reason why it is unavailable. */
-    public static Result at(StoreView view, long revision) {
-        return at(view, revision, REVISIONS_MAX, BYTES_MAX);
+    public static Result at(KindCatalog kinds, StoreView view, long revision) {
+        return at(kinds, view, revision, REVISIONS_MAX, BYTES_MAX);
     }
 
-    static Result at(StoreView view, long revision, int revisionsMax, long bytesMax) {
+    static Result at(KindCatalog kinds, StoreView view, long revision, int revisionsMax, long bytesMax) {
         StateRow state = StateRows.read(view);
         Result shortcutResult = withoutUndoing(view, state, revision, revisionsMax);
         if (shortcutResult != null) {
@@ -73,8 +71,7 @@ public final class HistoricalView {
                 if (bytes > bytesMax) {
                     return new Result.Gone(compactedError(state, revision));
                 }
-                // EncodedDocuments.entry parses the row into an audit entry.
-                undo(pastView, EncodedDocuments.readAuditEntry(row), FeatureLevel.of(state));
+                undo(pastView, kinds, EncodedDocuments.readAuditEntry(row), FeatureLevel.of(state));
             }
         }
         StateRows.putRevision(pastView, state, revision);
@@ -90,7 +87,7 @@ public final class HistoricalView {
      * @param isRelevantRevision tests a revision; must be true if it changed a record that matches the filter before or
      *     after the change
      */
-    public static Result selectionAt(StoreView view, long revision, LongPredicate isRelevantRevision) {
+    public static Result selectionAt(KindCatalog kinds, StoreView view, long revision, LongPredicate isRelevantRevision) {
         StateRow state = StateRows.read(view);
         Result shortcutResult = withoutUndoing(view, state, revision, REVISIONS_MAX);
         if (shortcutResult != null) {
@@ -108,7 +105,7 @@ public final class HistoricalView {
                 return new Result.Gone(compactedError(state, revision));
             }
             for (RecordChange change : entry.getChangesList().reversed()) {
-                restore(pastView, RecordKinds.ofName(change.getKind()), change, FeatureLevel.of(state));
+                restore(pastView, kinds.ofName(change.getKind()), change, FeatureLevel.of(state));
             }
         }
         return new Result.View(pastView);
@@ -154,13 +151,13 @@ public final class HistoricalView {
                 .build();
     }
 
-    private static void undo(Overlay pastView, AuditEntry entry, int featureLevel) {
+    private static void undo(Overlay pastView, KindCatalog kinds, AuditEntry entry, int featureLevel) {
         pastView.delete(Tables.JOURNAL, RowKeys.journal(entry.getRevision()));
         for (byte[] key : RowKeys.auditIndex(entry)) {
             pastView.delete(Tables.INDEX, key);
         }
         for (RecordChange change : entry.getChangesList().reversed()) {
-            undo(pastView, RecordKinds.ofName(change.getKind()), change, entry.getRevision(), featureLevel);
+            undo(pastView, kinds.ofName(change.getKind()), change, entry.getRevision(), featureLevel);
         }
     }
 
@@ -169,12 +166,12 @@ public final class HistoricalView {
         if (change.hasAfter()) {
             T after = unwrap(change.getAfter());
             remove(pastView, kind, after, featureLevel);
-            undoHistory(pastView, after, revision);
+            kind.undoHistory(pastView, after, revision);
         }
         if (change.hasBefore()) {
             T before = unwrap(change.getBefore());
             put(pastView, kind, before, featureLevel);
-            undoHistory(pastView, before, revision);
+            kind.undoHistory(pastView, before, revision);
         }
     }
 
@@ -202,15 +199,8 @@ public final class HistoricalView {
         pastView.put(Tables.RECORDS, kind.refOf(record).key(), Bytes.of(record));
     }
 
-    private static void undoHistory(Overlay pastView, Message record, long revision) {
-        if (record instanceof Shard shard) {
-            byte[] prefix = ShardKind.historyPrefix(shard.getNamespace(), shard.getShardId());
-            pastView.delete(Tables.HISTORY, RowKeys.withRevision(prefix, revision));
-        }
-    }
-
     @SuppressWarnings("unchecked") // The kind determines the type of its message.
     private static <T extends Message> T unwrap(RegistryRecord record) {
-        return (T) RecordKinds.unwrap(record);
+        return (T) KindCatalog.unwrap(record);
     }
 }

@@ -1,6 +1,7 @@
 package io.meshkit.domain.query;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StoreView;
@@ -42,7 +43,7 @@ public record QueryHandler<Q extends Message>(Q request, CollectingQuery<Q> quer
     }
 
     /** Executes the request, or rejects it if it is malformed. */
-    public QueryResult run(StoreView view, Message message, ReadMemory memory) {
+    public QueryResult run(KindCatalog kinds, StoreView view, Message message, ReadMemory memory) {
         @SuppressWarnings("unchecked")
         Q typedRequest = (Q) message;
         // The revision in the page cursor. It is empty for a first page and for requests without pages.
@@ -52,7 +53,7 @@ public record QueryHandler<Q extends Message>(Q request, CollectingQuery<Q> quer
         }
         HistoricalView.Result result = readsJournal
                 ? HistoricalView.journalAt(view, revision.getAsLong())
-                : HistoricalView.at(view, revision.getAsLong());
+                : HistoricalView.at(kinds, view, revision.getAsLong());
         // Gone: the revision is too old, or a restore is running. Ahead: this node has not applied it yet.
         return switch (result) {
             case HistoricalView.Result.View(StoreView pastView) -> execute(pastView, typedRequest, memory);

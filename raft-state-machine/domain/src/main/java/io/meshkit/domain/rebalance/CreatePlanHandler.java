@@ -7,7 +7,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.Reply;
-import io.meshkit.domain.ownership.OwnerEligibility;
+import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;

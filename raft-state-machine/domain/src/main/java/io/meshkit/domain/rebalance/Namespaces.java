@@ -1,4 +1,5 @@
 package io.meshkit.domain.rebalance;
+import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 
 import static io.meshkit.domain.peers.PeerKind.PEER;
 

@@ -1,8 +1,8 @@
 package io.meshkit.domain.rebalance;
 
 import io.meshkit.domain.placement.Locality;
+import io.meshkit.domain.rebalance.policy.ScorerIds;
 import java.util.List;
-import java.util.TreeSet;
 
 /**
  * The rules by which the balancer chooses a node (a peer) for a shard. Constraints are hard rules that exclude a node.
@@ -33,27 +33,21 @@ final class PlacementRules {
      * prefers, and "placement" the node that the policy's placement strategy picks.
      */
     static final List<Scorer> SCORERS = List.of(
-            new Scorer("load", 10, PlacementRules::loadScore),
-            new Scorer("locality", 5, placement -> {
+            new Scorer(ScorerIds.LOAD, 10, PlacementRules::loadScore),
+            new Scorer(ScorerIds.LOCALITY, 5, placement -> {
                 String hint = placement.shard().locality();
                 return !hint.isEmpty() && Locality.matchesHint(placement.node().candidate(), hint) ? 1 : 0;
             }),
-            new Scorer("preference", 3, placement -> {
+            new Scorer(ScorerIds.PREFERENCE, 3, placement -> {
                 return placement.preferences().isPreferred(placement.node().id()) ? 1 : 0;
             }),
-            new Scorer("health", 3, placement -> placement.node().health()),
-            new Scorer("placement", 1, placement -> {
+            new Scorer(ScorerIds.HEALTH, 3, placement -> placement.node().health()),
+            new Scorer(ScorerIds.PLACEMENT, 1, placement -> {
                 String choice = placement.preferences().strategyChoice(placement.shard());
                 return choice.equals(placement.node().id()) ? 1 : 0;
             }));
 
     private PlacementRules() {}
-
-    static TreeSet<String> scorerIds() {
-        TreeSet<String> ids = new TreeSet<>();
-        SCORERS.forEach(scorer -> ids.add(scorer.id()));
-        return ids;
-    }
 
     /** Scores the node's load with the shard: 1 for none, ½ for its fair share, 0 for twice that or more. */
     private static double loadScore(Scorer.Placement placement) {

@@ -1,7 +1,6 @@
 package io.meshkit.domain.rebalance;
 
 import static io.meshkit.domain.rebalance.RebalancePlanKind.REBALANCE_PLAN;
-import static io.meshkit.domain.rebalance.RebalancePolicyKind.REBALANCE_POLICY;
 
 import io.meshkit.domain.query.Filters;
 import io.meshkit.domain.query.QueryHandler;
@@ -13,44 +12,24 @@ import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.GetRebalancePlanRequest;
 import io.meshkit.v1.GetRebalancePlanResponse;
-import io.meshkit.v1.GetRebalancePolicyRequest;
-import io.meshkit.v1.GetRebalancePolicyResponse;
 import io.meshkit.v1.ListRebalancePlansRequest;
 import io.meshkit.v1.ListRebalancePlansResponse;
-import io.meshkit.v1.ListRebalancePoliciesRequest;
-import io.meshkit.v1.ListRebalancePoliciesResponse;
 import io.meshkit.v1.ListRebalanceStatusRequest;
 import io.meshkit.v1.ListRebalanceStatusResponse;
 import java.util.List;
 
 /**
- * Serves the Get and List RPCs for rebalancing, which spreads a namespace's shards evenly over its nodes: policies (the
- * settings of a namespace), plans (stored lists of shard moves) and each namespace's status.
+ * Serves the Get and List RPCs for rebalancing, which spreads a namespace's shards evenly over its nodes: plans (stored
+ * lists of shard moves) and each namespace's status.
  */
 public final class RebalanceQueries {
     private RebalanceQueries() {}
-
-    static List<QueryHandler<?>> policies() {
-        return List.of(
-                RecordLookup.byId(
-                        REBALANCE_POLICY,
-                        GetRebalancePolicyRequest.getDefaultInstance(),
-                        "namespace",
-                        GetRebalancePolicyResponse.getDefaultInstance()),
-                new QueryHandler<>(ListRebalancePoliciesRequest.getDefaultInstance(), RebalanceQueries::listPolicies));
-    }
 
     static List<QueryHandler<?>> plans() {
         return List.of(
                 new QueryHandler<>(GetRebalancePlanRequest.getDefaultInstance(), RebalanceQueries::getPlan),
                 new QueryHandler<>(ListRebalancePlansRequest.getDefaultInstance(), RebalanceQueries::listPlans),
                 QueryHandler.collecting(ListRebalanceStatusRequest.getDefaultInstance(), RebalanceQueries::listStatus));
-    }
-
-    private static QueryResult listPolicies(StoreView view, ListRebalancePoliciesRequest request, Check check) {
-        String search = Filters.parseSearch(request.getSearch(), check);
-        return RecordList.of(REBALANCE_POLICY, policy -> Filters.containsIgnoringCase(search, policy.getNamespace()))
-                .respond(view, request, request.getPage(), ListRebalancePoliciesResponse.newBuilder(), check);
     }
 
     private static QueryResult getPlan(StoreView view, GetRebalancePlanRequest request, Check check) {

@@ -3,6 +3,7 @@ package io.meshkit.domain.records;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.query.QueryHandler;
 import java.util.Collection;
 import java.util.Collections;
@@ -17,6 +18,16 @@ import org.jspecify.annotations.Nullable;
 public final class HandlerTable {
     private final TreeMap<String, CommandHandler<?>> mutations = new TreeMap<>();
     private final TreeMap<String, QueryHandler<?>> queries = new TreeMap<>();
+    private final KindCatalog kinds;
+
+    public HandlerTable(KindCatalog kinds) {
+        this.kinds = kinds;
+    }
+
+    /** Returns all kinds, for a query that reads records of any kind. */
+    public KindCatalog kinds() {
+        return kinds;
+    }
 
     public void addMutation(CommandHandler<?> handler) {
         add(mutations, handler.requestPrototype(), handler);

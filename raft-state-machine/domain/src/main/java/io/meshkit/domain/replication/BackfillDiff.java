@@ -1,6 +1,6 @@
 package io.meshkit.domain.replication;
 
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
@@ -23,13 +23,15 @@ public final class BackfillDiff {
     /** Sorts after every record key, and marks the end of the source. */
     private static final byte[] END = {(byte) 0xFF};
 
+    private final KindCatalog kinds;
     private final ReplicationScope scope;
     private final Iterator<RegistryRecord> source;
     private RegistryRecord sourceRecord = RegistryRecord.getDefaultInstance();
     private byte[] sourceKey = END;
     private byte[] resumeKey = Keys.EMPTY;
 
-    public BackfillDiff(ReplicationScope scope, Iterator<RegistryRecord> source) {
+    public BackfillDiff(KindCatalog kinds, ReplicationScope scope, Iterator<RegistryRecord> source) {
+        this.kinds = kinds;
         this.scope = scope;
         this.source = source;
         advance();
@@ -39,7 +41,7 @@ public final class BackfillDiff {
     public List<CopiedRecord> next(StoreView view) {
         List<CopiedRecord> part = new ArrayList<>();
         // Scans the local replicated records from resumeKey, without an upper bound.
-        try (ReplicatedRecordCursor localCursor = new ReplicatedRecordCursor(view, scope, resumeKey, null)) {
+        try (ReplicatedRecordCursor localCursor = new ReplicatedRecordCursor(kinds, view, scope, resumeKey, null)) {
             boolean hasLocalRecord = localCursor.next();
             long bytes = 0;
             while ((hasLocalRecord || !Arrays.equals(sourceKey, END))
@@ -48,7 +50,7 @@ public final class BackfillDiff {
                 // Negative: only this region has the record, so delete it. Positive: only the source has it.
                 int order = hasLocalRecord ? Keys.compare(localCursor.key(), sourceKey) : 1;
                 byte[] localRow = order <= 0 ? localCursor.row() : Bytes.NONE;
-                if (order != 0 || !Arrays.equals(localRow, Bytes.of(RecordKinds.unwrap(sourceRecord)))) {
+                if (order != 0 || !Arrays.equals(localRow, Bytes.of(KindCatalog.unwrap(sourceRecord)))) {
                     part.add(CopiedRecord.newBuilder()
                             .setRecord(order < 0 ? localCursor.record() : sourceRecord)
                             .setDeleted(order < 0)
@@ -71,7 +73,7 @@ public final class BackfillDiff {
         sourceKey = END;
         if (source.hasNext()) {
             sourceRecord = source.next();
-            sourceKey = RecordKinds.refOf(sourceRecord).key();
+            sourceKey = kinds.refOf(sourceRecord).key();
         }
     }
 }

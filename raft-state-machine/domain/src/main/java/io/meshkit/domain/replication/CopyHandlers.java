@@ -1,14 +1,14 @@
 package io.meshkit.domain.replication;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.Commands;
-import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.BackfillRequest;
@@ -65,7 +65,7 @@ public final class CopyHandlers {
                     .setRecord(event.hasRecord() ? event.getRecord() : event.getPrevious())
                     .setDeleted(!event.hasRecord()));
         }
-        return Commands.wrapAsSystem(request.build(), change.getActor());
+        return Operations.wrapAsSystem(request.build(), change.getActor());
     }
 
     private static void check(List<CopiedRecord> records, Check check) {
@@ -169,7 +169,7 @@ public final class CopyHandlers {
 
     private static @Nullable ErrorDetail copy(CommandContext context, List<CopiedRecord> records) {
         for (CopiedRecord copiedRecord : records) {
-            RecordRef<Message> ref = RecordKinds.refOf(copiedRecord.getRecord());
+            RecordRef<Message> ref = context.kinds().refOf(copiedRecord.getRecord());
             // The record's current encoded row, or null if this region does not have it.
             byte[] storedRow = context.view().get(Tables.RECORDS, ref.key());
             Message before = storedRow == null ? null : ref.kind().read(storedRow);
@@ -183,7 +183,7 @@ public final class CopyHandlers {
             if (copiedRecord.getDeleted()) {
                 context.remove(ref, Objects.requireNonNull(before));
             } else {
-                context.putReplicated(ref, before, RecordKinds.unwrap(copiedRecord.getRecord()));
+                context.putReplicated(ref, before, KindCatalog.unwrap(copiedRecord.getRecord()));
                 markSuspect(context, copiedRecord.getRecord().getPeer());
             }
         }

@@ -269,7 +269,7 @@ public final class RegionHandlers {
                     "the primary's bindings would replace those of all administrators here",
                     "first bind mesh.admin under an id that begins with " + ReplicatedScope.LOCAL_BINDING);
         }
-        try (ReplicatedRecordCursor records = new ReplicatedRecordCursor(context.view(), scope, Keys.EMPTY, null)) {
+        try (ReplicatedRecordCursor records = new ReplicatedRecordCursor(context.kinds(), context.view(), scope, Keys.EMPTY, null)) {
             return replace || !records.next()
                     ? null
                     : Errors.precondition(

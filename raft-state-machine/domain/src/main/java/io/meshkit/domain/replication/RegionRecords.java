@@ -4,7 +4,7 @@ import static io.meshkit.domain.access.BindingKind.BINDING;
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;

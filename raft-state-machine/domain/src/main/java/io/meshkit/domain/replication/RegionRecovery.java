@@ -5,13 +5,13 @@ import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.access.Grants;
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
@@ -101,7 +101,7 @@ public final class RegionRecovery {
 
     /** Ignores whether sharing is on, because it may have been turned on after the backup. */
     private static boolean mayBeShared(StoreView view, Caller caller) {
-        if (caller.credential().getMethod().equals(AccessResolver.MTLS_METHOD)) {
+        if (caller.credential().getMethod().equals(Caller.MTLS_METHOD)) {
             WorkloadCertificate certificate =
                     CERTIFICATE.get(view, CERTIFICATE.ref(caller.credential().getId()));
             return certificate != null && !certificate.hasMember();

@@ -1,12 +1,14 @@
 package io.meshkit.domain.replication;
 
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
+import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
 import static io.meshkit.domain.peers.PeerKind.PEER;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
-import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.StateRows;
@@ -45,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * changes that a forced failover has discarded.
  */
 public final class RegionStates {
+    private static final KindCatalog KINDS_WITH_LEASES = new KindCatalog(List.of(PEER, LEADERSHIP, WORKER));
+
     private RegionStates() {}
 
     /** Returns this quorum's replication state, whose name is empty if it is not replicated. */
@@ -174,7 +178,7 @@ public final class RegionStates {
 
     /** Returns true if the record that owns the lease is replicated. */
     static boolean isLeaseReplicated(RegionRow row, LeaseRow lease) {
-        return RecordKinds.ofName(lease.getKind()).isReplicated(row.getScope(), lease.getName());
+        return KINDS_WITH_LEASES.ofName(lease.getKind()).isReplicated(row.getScope(), lease.getName());
     }
 
     /**

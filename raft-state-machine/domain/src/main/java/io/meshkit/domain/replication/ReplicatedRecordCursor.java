@@ -3,7 +3,7 @@ package io.meshkit.domain.replication;
 import static io.meshkit.domain.access.BindingKind.BINDING;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
  * {@link ReplicationScope}. Not thread-safe.
  */
 final class ReplicatedRecordCursor implements AutoCloseable {
+    private final KindCatalog kinds;
     private final ReplicationScope scope;
     private final Cursor cursor;
-    private RecordKind<?> kind = RecordKinds.ALL.getFirst();
+    private RecordKind<?> kind;
     private byte[] key = Keys.EMPTY;
 
     /** Covers the keys {@code [from, to)}; a null {@code to} means no upper bound. */
-    ReplicatedRecordCursor(StoreView view, ReplicationScope scope, byte[] from, byte @Nullable [] to) {
+    ReplicatedRecordCursor(KindCatalog kinds, StoreView view, ReplicationScope scope, byte[] from, byte @Nullable [] to) {
+        this.kinds = kinds;
+        this.kind = kinds.all().getFirst();
         this.scope = scope;
         this.cursor = view.scan(Tables.RECORDS, from, to);
     }
@@ -35,7 +38,7 @@ final class ReplicatedRecordCursor implements AutoCloseable {
             key = cursor.key();
             // The first byte of a key identifies the record's kind.
             if (kind.tag() != key[0]) {
-                kind = RecordKinds.ALL.stream()
+                kind = kinds.all().stream()
                         .filter(candidateKind -> candidateKind.tag() == key[0])
                         .findFirst()
                         .orElseThrow();
@@ -43,7 +46,7 @@ final class ReplicatedRecordCursor implements AutoCloseable {
             // Parse the record's name only if the scope depends on it, because parsing a million rows takes seconds.
             boolean dependsOnName = kind == BINDING || scope.getNamespacesCount() > 0;
             if (kind.isReplicated(
-                    scope, dependsOnName ? RecordKinds.refOf(record()).name() : "")) {
+                    scope, dependsOnName ? kinds.refOf(record()).name() : "")) {
                 return true;
             }
         }
@@ -68,7 +71,7 @@ final class ReplicatedRecordCursor implements AutoCloseable {
 
     /** Returns the current record's kind and name, for messages. */
     String name() {
-        return kind.name() + " " + RecordKinds.refOf(record()).name();
+        return kind.name() + " " + kinds.refOf(record()).name();
     }
 
     @Override

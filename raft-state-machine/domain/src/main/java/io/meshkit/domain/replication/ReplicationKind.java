@@ -36,7 +36,7 @@ public final class ReplicationKind extends AbstractRecordKind<Replication> {
         handlers.addMutations(CredentialCopies.all());
         handlers.addMutations(CopyHandlers.all());
         handlers.addMutations(RegionRecovery.all());
-        handlers.addQueries(ReplicationQueries.all());
+        handlers.addQueries(ReplicationQueries.all(handlers.kinds()));
     }
 
     @Override

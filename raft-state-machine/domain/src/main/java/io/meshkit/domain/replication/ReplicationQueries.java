@@ -1,6 +1,7 @@
 package io.meshkit.domain.replication;
 
 import com.google.protobuf.ByteString;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
@@ -34,10 +35,10 @@ public final class ReplicationQueries {
 
     private ReplicationQueries() {}
 
-    public static List<QueryHandler<?>> all() {
+    public static List<QueryHandler<?>> all(KindCatalog kinds) {
         return List.of(
                 new QueryHandler<>(ListLostChangesRequest.getDefaultInstance(), ReplicationQueries::listLostChanges),
-                new QueryHandler<>(HashReplicatedRecordsRequest.getDefaultInstance(), ReplicationQueries::hash));
+                new QueryHandler<>(HashReplicatedRecordsRequest.getDefaultInstance(), (view, request, check) -> hash(kinds, view, request, check)));
     }
 
     private static QueryResult listLostChanges(StoreView view, ListLostChangesRequest request, Check check) {
@@ -59,7 +60,7 @@ public final class ReplicationQueries {
         return new QueryResult.Answered(page.build());
     }
 
-    private static QueryResult hash(StoreView view, HashReplicatedRecordsRequest request, Check check) {
+    private static QueryResult hash(KindCatalog kinds, StoreView view, HashReplicatedRecordsRequest request, Check check) {
         check.that(
                 request.getToKey().isEmpty()
                         || Keys.compare(
@@ -73,16 +74,16 @@ public final class ReplicationQueries {
         // before that revision.
         long resumeRevision = check.isClean() ? RegionStates.resumeRevision(view, request.getPosition()) : 0;
         if (resumeRevision > 0
-                && HistoricalView.at(view, resumeRevision - 1)
+                && HistoricalView.at(kinds, view, resumeRevision - 1)
                         instanceof HistoricalView.Result.View(StoreView pastView)) {
-            return new QueryResult.Answered(hash(pastView, request));
+            return new QueryResult.Answered(hash(kinds, pastView, request));
         }
         return new QueryResult.Refused(Errors.precondition(
                 "the records at sequence " + request.getPosition().getSequence() + " cannot be shown here",
                 "compare regions when they have caught up with each other"));
     }
 
-    private static HashReplicatedRecordsResponse hash(StoreView view, HashReplicatedRecordsRequest request) {
+    private static HashReplicatedRecordsResponse hash(KindCatalog kinds, StoreView view, HashReplicatedRecordsRequest request) {
         byte[] from = request.getFromKey().toByteArray();
         byte[] to = pageEnd(
                 view,
@@ -93,7 +94,7 @@ public final class ReplicationQueries {
         MessageDigest rangeDigest = Bytes.sha256();
         MessageDigest rowDigest = Bytes.sha256();
         try (ReplicatedRecordCursor cursor =
-                new ReplicatedRecordCursor(view, RegionStates.row(view).getScope(), from, to)) {
+                new ReplicatedRecordCursor(kinds, view, RegionStates.row(view).getScope(), from, to)) {
             while (cursor.next()) {
                 byte[] hash = rowDigest.digest(cursor.row());
                 rangeDigest.update(hash);

@@ -1,7 +1,7 @@
 package io.meshkit.domain.restore;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -11,7 +11,7 @@ import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Restoration;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.kernel.Topology;
-import io.meshkit.domain.ownership.ShardHolders;
+import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.quotas.NamespaceCounts;
 import io.meshkit.domain.quotas.NamespaceQuotaKind;

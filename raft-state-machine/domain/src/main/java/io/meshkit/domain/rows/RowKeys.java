@@ -93,6 +93,11 @@ public final class RowKeys {
 
     private RowKeys() {}
 
+    /** Returns the key prefix of an index's rows that refer to the record with this id, such as a cluster's peers. */
+    public static byte[] referencesPrefix(int index, String id) {
+        return new KeyWriter().tag(index).text(id).toBytes();
+    }
+
     /** Returns the key of a revision's entry in the journal, the table that holds the audit history. */
     public static byte[] journal(long revision) {
         return new KeyWriter().number(revision).toBytes();

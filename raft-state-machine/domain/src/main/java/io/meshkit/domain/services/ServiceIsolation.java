@@ -1,16 +1,19 @@
 package io.meshkit.domain.services;
 
-import static io.meshkit.domain.access.BindingKind.BINDING;
 import static io.meshkit.domain.peers.PeerKind.PEER;
 import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.records.DnsSpellings;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
+import io.meshkit.v1.Binding;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.Service;
@@ -45,7 +48,7 @@ final class ServiceIsolation {
      * @param current the stored service record, or null if the request creates it
      */
     static @Nullable ErrorDetail check(CommandContext context, PutServiceRequest request, @Nullable Service current) {
-        return context.featureLevel() < DnsNames.LEVEL ? null : new ServiceIsolation(context, request).check(current);
+        return context.featureLevel() < DnsSpellings.LEVEL ? null : new ServiceIsolation(context, request).check(current);
     }
 
     private @Nullable ErrorDetail check(@Nullable Service current) {
@@ -117,10 +120,10 @@ final class ServiceIsolation {
     }
 
     private boolean anyBindingLimitsPeerRoles() {
-        byte[] prefix = {(byte) BINDING.tag()};
+        byte[] prefix = {(byte) RowKeys.BINDING};
         try (Cursor cursor = context.view().scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
             while (cursor.next()) {
-                if (ServiceRules.limitsPeerRoles(BINDING.read(cursor.value()))) {
+                if (ServiceRules.limitsPeerRoles(Bytes.parse(Binding.parser(), cursor.value()))) {
                     return true;
                 }
             }

@@ -3,6 +3,7 @@ package io.meshkit.domain.services;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.records.DnsSpellings;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Command;
@@ -51,7 +52,7 @@ public final class ServiceNames {
     }
 
     private static int neededLevel(String name) {
-        return LABEL.matcher(name).matches() ? FeatureLevel.FIRST : DnsNames.LEVEL;
+        return LABEL.matcher(name).matches() ? FeatureLevel.FIRST : DnsSpellings.LEVEL;
     }
 
     public static ErrorDetail notFound(String name) {

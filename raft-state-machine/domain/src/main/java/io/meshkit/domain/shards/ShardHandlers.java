@@ -10,8 +10,6 @@ import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.ownership.OwnerEligibility;
-import io.meshkit.domain.ownership.ShardHolders;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.AssignShardRequest;

@@ -12,6 +12,7 @@ import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
@@ -20,8 +21,10 @@ import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.NamespaceQuota;
+import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.Shard;
@@ -61,6 +64,7 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
     @Override
     public void register(HandlerTable handlers) {
         handlers.addMutations(ShardHandlers.all());
+        handlers.addMutations(HoldHandlers.all());
         handlers.addQueries(ShardQueries.all());
         handlers.addQueries(ShardDiffs.all());
         handlers.addQueries(SimulationQueries.all());
@@ -94,7 +98,7 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
 
     /** Returns the key prefix of the index rows of the shards that a peer owns; namespace and shard id follow. */
     public static byte[] byOwnerPrefix(String owner) {
-        return new KeyWriter().tag(RowKeys.SHARDS_BY_OWNER).text(owner).toBytes();
+        return RowKeys.referencesPrefix(RowKeys.SHARDS_BY_OWNER, owner);
     }
 
     /** As {@link #byOwnerPrefix(String)}, within a namespace. */
@@ -108,12 +112,12 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
 
     /** Returns the key prefix of the index rows of the shards that a peer leads; namespace and shard id follow. */
     public static byte[] byLeaderPrefix(String leader) {
-        return new KeyWriter().tag(RowKeys.SHARDS_BY_LEADER).text(leader).toBytes();
+        return RowKeys.referencesPrefix(RowKeys.SHARDS_BY_LEADER, leader);
     }
 
     /** Returns the key prefix of the index rows of the shards that a peer holds; namespace and shard id follow. */
     public static byte[] byHolderPrefix(String nodeId) {
-        return new KeyWriter().tag(RowKeys.SHARDS_BY_HOLDER).text(nodeId).toBytes();
+        return RowKeys.referencesPrefix(RowKeys.SHARDS_BY_HOLDER, nodeId);
     }
 
     /** Returns the key prefix of a shard's history rows, oldest first; the revision follows. */
@@ -256,5 +260,42 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
     @Override
     public long countMax(DomainLimits limits) {
         return limits.shardsMax();
+    }
+
+    @Override
+    public void undoHistory(Overlay pastView, Shard shard, long revision) {
+        byte[] prefix = historyPrefix(shard.getNamespace(), shard.getShardId());
+        pastView.delete(Tables.HISTORY, RowKeys.withRevision(prefix, revision));
+    }
+
+    @Override
+    public void onJournalCompacted(Overlay overlay, List<AuditEntry> removedEntries, int featureLevel) {
+        for (AuditEntry entry : removedEntries) {
+            for (RecordChange change : entry.getChangesList()) {
+                Shard shard = (change.hasAfter() ? change.getAfter() : change.getBefore()).getShard();
+                if (!shard.getShardId().isEmpty()) {
+                    removeHistory(overlay, shard, entry.getRevision());
+                }
+            }
+        }
+    }
+
+    /** Removes the shard's history rows up to the revision, except its last one. */
+    private static void removeHistory(Overlay overlay, Shard shard, long revision) {
+        byte[] prefix = historyPrefix(shard.getNamespace(), shard.getShardId());
+        List<byte[]> historyKeys = new ArrayList<>();
+        byte[] last = RowKeys.withRevision(prefix, Long.MAX_VALUE);
+        try (Cursor cursor = overlay.scan(Tables.HISTORY, RowKeys.withRevision(prefix, 0), last)) {
+            while (cursor.next()) {
+                historyKeys.add(cursor.key());
+                if (RowKeys.revisionOf(cursor.key()) > revision) {
+                    break;
+                }
+            }
+        }
+        // Keep the last key found: it is either newer than the revision, or the shard's newest row.
+        for (byte[] key : historyKeys.subList(0, Math.max(0, historyKeys.size() - 1))) {
+            overlay.delete(Tables.HISTORY, key);
+        }
     }
 }

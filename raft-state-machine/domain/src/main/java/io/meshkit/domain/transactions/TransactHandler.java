@@ -8,7 +8,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordHandler.Step;
 import io.meshkit.domain.kernel.Reply;
-import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;

@@ -68,7 +68,7 @@ public final class UpkeepHandlers {
                 UpkeepHandler.accepting(
                         ChargeRecordsRequest.getDefaultInstance(),
                         (request, check) -> {},
-                        (context, request) -> context.recordAccounts().continueRecount()),
+                        (context, request) -> context.storageAccounts().continueRecount()),
                 new RewindHandler(),
                 UpkeepHandler.accepting(
                         MoveDeadlinesRequest.getDefaultInstance(),
@@ -127,8 +127,8 @@ public final class UpkeepHandlers {
             Dedupe.onFeatureLevelRaised(context, request.getLevel());
             if (context.featureLevel() < FeatureLevel.STORAGE_CHARGES
                     && request.getLevel() >= FeatureLevel.STORAGE_CHARGES) {
-                context.recordAccounts().startRecount();
-                context.recordAccounts().continueRecount();
+                context.storageAccounts().startRecount();
+                context.storageAccounts().continueRecount();
             }
             context.raiseFeatureLevel(request.getLevel(), request.getVersion());
         }

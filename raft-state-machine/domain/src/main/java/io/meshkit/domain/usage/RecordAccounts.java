@@ -1,13 +1,14 @@
 package io.meshkit.domain.usage;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.kernel.EncodedChange;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
@@ -59,7 +60,7 @@ public final class RecordAccounts {
 
     private record Charge(String owner, long bytes) {}
 
-    public RecordAccounts(Overlay overlay) {
+    RecordAccounts(Overlay overlay) {
         this.overlay = overlay;
     }
 
@@ -69,7 +70,7 @@ public final class RecordAccounts {
      * @param mayChangeOwner false if the record stays with its owner even if it grows
      * @return the bytes by which the record has grown, which may be negative
      */
-    long apply(StoredChange stored, boolean mayChangeOwner) {
+    long apply(EncodedChange stored, boolean mayChangeOwner) {
         RecordChange change = stored.change();
         long bytes = size(change.getAfter(), stored.after());
         long growth = bytes - size(change.getBefore(), stored.before());
@@ -132,14 +133,12 @@ public final class RecordAccounts {
         }
     }
 
-    /** Forgets all charges, because records were removed in bulk, and starts a recount. */
-    public void clear() {
+    void clear() {
         overlay.clear(KeyRange.prefix(Tables.META, PREFIX));
         startRecount();
     }
 
-    /** Has the leader charge the records without an owner to their last writers, in steps. */
-    public void startRecount() {
+    void startRecount() {
         overlay.put(Tables.META, PROGRESS_KEY, new byte[1]);
     }
 
@@ -152,7 +151,7 @@ public final class RecordAccounts {
         return view.get(Tables.META, PROGRESS_KEY) != null;
     }
 
-    public void continueRecount() {
+    void continueRecount() {
         byte[] from = overlay.get(Tables.META, PROGRESS_KEY);
         if (from == null) {
             return;

@@ -2,13 +2,14 @@ package io.meshkit.domain.usage;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.budget.Budget;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.EncodedChange;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Requests;
 import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.CampaignRequest;
@@ -55,12 +56,12 @@ public final class StorageCharges {
 
     private final CommandContext context;
     private final Overlay overlay;
-    private final List<? extends StoredChange> changes;
+    private final List<EncodedChange> changes;
     private final StorageLimits limits;
     private final RecordAccounts records;
     private final JournalAccounts journal;
 
-    public StorageCharges(CommandContext context, Overlay overlay, List<? extends StoredChange> changes) {
+    StorageCharges(CommandContext context, Overlay overlay, List<EncodedChange> changes) {
         this.context = context;
         this.overlay = overlay;
         this.changes = changes;
@@ -70,12 +71,12 @@ public final class StorageCharges {
     }
 
     /** Stages the charges. Returns an error if the command must be refused, otherwise null. */
-    public @Nullable ErrorDetail charge() {
+    @Nullable ErrorDetail charge() {
         String rpc = Requests.rpcName(context.command());
         boolean isRelease = NEVER_REFUSED.contains(rpc)
                 || (!changes.isEmpty() && changes.stream().allMatch(StorageCharges::isRelease));
         long growth = 0;
-        for (StoredChange change : changes) {
+        for (EncodedChange change : changes) {
             growth += records.apply(change, !isRelease);
         }
         if (context.caller().isSystem()) {
@@ -106,7 +107,7 @@ public final class StorageCharges {
     }
 
     /** Shrinking by less than half does not count, because it could be repeated thousands of times. */
-    private static boolean isRelease(StoredChange stored) {
+    private static boolean isRelease(EncodedChange stored) {
         RecordChange change = stored.change();
         return 2 * length(stored.after()) <= length(stored.before())
                 || (change.hasBefore() && !hasLeft(change.getBefore()) && hasLeft(change.getAfter()));
@@ -117,7 +118,7 @@ public final class StorageCharges {
     }
 
     /** Charges a record's owner for what the registry itself does to it, such as the expiry of its lease. */
-    private void chargeOwner(StoredChange stored) {
+    private void chargeOwner(EncodedChange stored) {
         RegistryRecord record = stored.change().getAfter();
         if (stored.change().hasAfter()
                 && Caller.isReserved(context.principal())
@@ -150,7 +151,7 @@ public final class StorageCharges {
     }
 
     /** A config document of the same size still adds a version. */
-    private static boolean enlarges(StoredChange stored) {
+    private static boolean enlarges(EncodedChange stored) {
         long addedBytes = length(stored.after()) - length(stored.before());
         return stored.before() == null
                 || addedBytes >= (stored.change().getAfter().hasConfig() ? 0 : STATE_CHANGE_BYTES);

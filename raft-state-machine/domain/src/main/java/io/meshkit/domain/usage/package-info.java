@@ -1,6 +1,6 @@
 /**
  * Charges stored bytes to principals, from feature level 5 on: the records that each has written, and the bytes that it
- * adds to the journal per hour. The kernel calls {@link io.meshkit.domain.usage.StorageCharges} for every accepted
+ * adds to the journal per hour. The kernel calls {@link io.meshkit.domain.usage.PrincipalAccounts} for every accepted
  * command. All members must compute the same charges, so they can change only with a feature level (ADR-0039).
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.meshkit.domain.watch;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.query.Range;

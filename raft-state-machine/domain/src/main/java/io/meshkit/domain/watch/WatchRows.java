@@ -1,6 +1,6 @@
 package io.meshkit.domain.watch;
 
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.peers.PeerQueries;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rows.RowKeys;

@@ -1,4 +1,5 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.rpc.RpcRule;
 
 import static io.meshkit.domain.Registry.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,8 +10,8 @@ import io.meshkit.domain.Make;
 import io.meshkit.domain.Mutations;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.ShardFleet;
-import io.meshkit.domain.kernel.Caller;
-import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.ActionPolicy;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.v1.Binding;
 import org.junit.jupiter.api.Test;
 

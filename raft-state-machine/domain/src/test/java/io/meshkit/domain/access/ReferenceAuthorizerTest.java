@@ -1,4 +1,5 @@
 package io.meshkit.domain.access;
+import io.meshkit.domain.rpc.RpcRule;
 
 import static io.meshkit.domain.Registry.ROOT;
 import static io.meshkit.domain.TransactHandlerTest.transact;
@@ -10,10 +11,10 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.CommandHandlers;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.Requests;
-import io.meshkit.domain.ownership.OwnerEligibility;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Peer;

@@ -8,7 +8,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.policies.ApprovalKind;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.Binding;

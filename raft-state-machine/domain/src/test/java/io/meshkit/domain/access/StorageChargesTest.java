@@ -9,7 +9,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.usage.RecordAccounts;

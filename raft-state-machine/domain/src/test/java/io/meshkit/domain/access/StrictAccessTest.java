@@ -12,7 +12,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.TransactHandlerTest;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.AccessToken;

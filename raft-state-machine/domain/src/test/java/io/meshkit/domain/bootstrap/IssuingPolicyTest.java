@@ -7,8 +7,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Command;
@@ -91,7 +90,7 @@ class IssuingPolicyTest {
 
     private Registry.Answer join(JoinToken token, JoinRequest.Builder request) {
         return by(
-                AccessResolver.JOIN_METHOD,
+                Caller.JOIN_METHOD,
                 token.getId(),
                 "join/" + token.getId(),
                 request.setSpiffeId(GW1)
@@ -102,7 +101,7 @@ class IssuingPolicyTest {
 
     private Registry.Answer renew(WorkloadCertificate certificate, RenewCertificateRequest.Builder request) {
         return by(
-                AccessResolver.MTLS_METHOD,
+                Caller.MTLS_METHOD,
                 certificate.getSerial(),
                 certificate.getSpiffeId(),
                 request.setSerial(String.format("4%031x", ++made))

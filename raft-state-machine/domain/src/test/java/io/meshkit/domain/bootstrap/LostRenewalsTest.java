@@ -8,8 +8,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.Backup;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.InstallQuorumKeyRequest;
@@ -84,7 +83,7 @@ class LostRenewalsTest {
 
     private WorkloadCertificate join() {
         return registry.mutate(
-                        caller("join/j", AccessResolver.JOIN_METHOD, "j"),
+                        caller("join/j", Caller.JOIN_METHOD, "j"),
                         JoinRequest.newBuilder()
                                 .setSerial(serial())
                                 .setPublicKeySha256(bytes())
@@ -94,7 +93,7 @@ class LostRenewalsTest {
 
     private Registry.Answer tryRenew(String serial) {
         return registry.mutate(
-                caller(WEB, AccessResolver.MTLS_METHOD, serial),
+                caller(WEB, Caller.MTLS_METHOD, serial),
                 RenewCertificateRequest.newBuilder()
                         .setSerial(serial())
                         .setPublicKeySha256(bytes())

@@ -9,8 +9,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Command;
@@ -72,7 +71,7 @@ class RenewCertificateTest {
         Caller bearer = new Caller(
                 "join/j",
                 Credential.newBuilder()
-                        .setMethod(AccessResolver.JOIN_METHOD)
+                        .setMethod(Caller.JOIN_METHOD)
                         .setId("j")
                         .build());
         return registry.mutate(
@@ -90,7 +89,7 @@ class RenewCertificateTest {
         return new Caller(
                 certificate.getSpiffeId(),
                 Credential.newBuilder()
-                        .setMethod(AccessResolver.MTLS_METHOD)
+                        .setMethod(Caller.MTLS_METHOD)
                         .setId(certificate.getSerial())
                         .setExpiresAtMs(Times.unixMs(certificate.getExpiresAt()))
                         .build());

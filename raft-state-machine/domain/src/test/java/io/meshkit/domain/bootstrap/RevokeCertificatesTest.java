@@ -10,9 +10,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Binding;
@@ -82,7 +81,7 @@ class RevokeCertificatesTest {
         Caller bearer = new Caller(
                 "join/" + token,
                 Credential.newBuilder()
-                        .setMethod(AccessResolver.JOIN_METHOD)
+                        .setMethod(Caller.JOIN_METHOD)
                         .setId(token)
                         .build());
         return registry.mutate(
@@ -105,7 +104,7 @@ class RevokeCertificatesTest {
         return new Caller(
                 certificate.getSpiffeId(),
                 Credential.newBuilder()
-                        .setMethod(AccessResolver.MTLS_METHOD)
+                        .setMethod(Caller.MTLS_METHOD)
                         .setId(certificate.getSerial())
                         .addGroups(GATEWAYS + "*")
                         .setExpiresAtMs(Times.unixMs(certificate.getExpiresAt()))

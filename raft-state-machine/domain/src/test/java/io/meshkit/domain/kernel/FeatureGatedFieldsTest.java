@@ -1,4 +1,5 @@
 package io.meshkit.domain.kernel;
+import io.meshkit.domain.FeatureGatedFields;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.Mutations;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
@@ -71,14 +72,14 @@ class HistoricalViewProperties {
                 seen.computeIfAbsent(StateMeta.revision(registry.store), unused -> registry.store.snapshot());
             }
             seen.forEach((revision, then) -> {
-                StoreView past = ((HistoricalView.Result.View) HistoricalView.at(registry.store, revision)).view();
+                StoreView past = ((HistoricalView.Result.View) HistoricalView.at(RecordKinds.CATALOG, registry.store, revision)).view();
                 assertThat(StateMeta.revision(past)).isEqualTo(revision);
                 for (Table table : SHOWN) {
                     assertThat(rows(past, table, false)).as(table.name()).isEqualTo(rows(then, table, false));
                     assertThat(rows(past, table, true)).as(table.name()).isEqualTo(rows(then, table, true));
                 }
             });
-            assertThat(HistoricalView.at(registry.store, seen.lastKey() + 1))
+            assertThat(HistoricalView.at(RecordKinds.CATALOG, registry.store, seen.lastKey() + 1))
                     .isInstanceOf(HistoricalView.Result.Ahead.class);
             seen.values().forEach(StoreSnapshot::close);
         }
@@ -110,7 +111,7 @@ class HistoricalViewProperties {
     private static StoreView selectionAt(StoreView view, long revision, WatchFilter filter) {
         LongPredicate concerns = later -> Journal.get(view, later).getChangesList().stream()
                 .anyMatch(change -> filter.eventOf(change) != WatchEventType.WATCH_EVENT_TYPE_UNSPECIFIED);
-        return ((HistoricalView.Result.View) HistoricalView.selectionAt(view, revision, concerns)).view();
+        return ((HistoricalView.Result.View) HistoricalView.selectionAt(RecordKinds.CATALOG, view, revision, concerns)).view();
     }
 
     private static List<RegistryRecord> records(StoreView view, WatchFilter filter) {

@@ -7,7 +7,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Times;

@@ -12,7 +12,7 @@ import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Mutations;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.access.TokenKind;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.members.MemberKind;

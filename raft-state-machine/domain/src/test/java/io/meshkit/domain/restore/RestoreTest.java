@@ -9,15 +9,15 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Mutations;
-import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.ActionPolicy;
@@ -100,7 +100,7 @@ class RestoreTest {
         assertThat(target.mutate(Make.register("p")).code()).isEqualTo(ErrorCode.NO_QUORUM);
         assertThat(target.dryRun(Make.register("p")).code()).isEqualTo(ErrorCode.NO_QUORUM);
         assertThat(StateMeta.checkNotRestoring(target.store)).isPresent();
-        assertThat(HistoricalView.at(target.store, StateMeta.revision(target.store)))
+        assertThat(HistoricalView.at(RecordKinds.CATALOG, target.store, StateMeta.revision(target.store)))
                 .isInstanceOf(HistoricalView.Result.Gone.class);
 
         finish(target, 0);

@@ -1,6 +1,7 @@
-package io.meshkit.domain.ownership;
+package io.meshkit.domain.shards;
+import io.meshkit.domain.workers.WorkerHandlers;
 
-import static io.meshkit.domain.ownership.WorkerKind.WORKER;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import com.google.protobuf.Message;

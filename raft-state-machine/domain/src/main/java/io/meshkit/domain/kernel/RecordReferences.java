@@ -1,14 +1,11 @@
-package io.meshkit.domain.outcomes;
+package io.meshkit.domain.kernel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.meshkit.domain.RecordKinds;
-import io.meshkit.domain.kernel.Journal;
-import io.meshkit.domain.kernel.RecordKind;
-import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.outcomes.OutcomeAccount;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
@@ -37,16 +34,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordReferences {
     /** A response up to this size is stored as it is. */
-    public static final int INLINE_BYTES_MAX = 4 << 10;
+    public static final int INLINE_BYTES_MAX = OutcomeAccount.FREE_BYTES;
 
     private final StoreView view;
+    private final KindCatalog kinds;
     private final long revision;
 
     /** The journal entry that was read last: most records of a response are in the same one. */
     private @Nullable AuditEntry cachedEntry;
 
-    private RecordReferences(StoreView view, long revision) {
+    private RecordReferences(StoreView view, KindCatalog kinds, long revision) {
         this.view = view;
+        this.kinds = kinds;
         this.revision = revision;
     }
 
@@ -56,12 +55,12 @@ public final class RecordReferences {
      * @param view the state after the command
      * @param response the protobuf type of the response
      */
-    public static void shrink(StoreView view, Descriptor response, DedupeRow.Builder row) {
+    static void shrink(StoreView view, KindCatalog kinds, Descriptor response, DedupeRow.Builder row) {
         CommandOutcome outcome = row.getOutcome();
         if (outcome.getResponse().size() <= INLINE_BYTES_MAX) {
             return;
         }
-        RecordReferences references = new RecordReferences(view, outcome.getRevision());
+        RecordReferences references = new RecordReferences(view, kinds, outcome.getRevision());
         List<ByteString> fields = new ArrayList<>();
         for (WireField field : WireField.split(outcome.getResponse())) {
             RecordReference reference = references.referenceTo(response.findFieldByNumber(field.number()), field);
@@ -88,7 +87,7 @@ public final class RecordReferences {
         if (record == null) {
             return null;
         }
-        RecordReference reference = newReference(record).setWrapped(wrapped).build();
+        RecordReference reference = newReference(kinds, record).setWrapped(wrapped).build();
         return content.size() > INLINE_BYTES_MAX || content.equals(find(reference)) ? reference : null;
     }
 
@@ -102,18 +101,18 @@ public final class RecordReferences {
     }
 
     /** Returns a reference to the record, with the default position 0, which is the first field of a response. */
-    public static RecordReference.Builder newReference(RegistryRecord record) {
-        RecordRef<Message> ref = RecordKinds.refOf(record);
+    static RecordReference.Builder newReference(KindCatalog kinds, RegistryRecord record) {
+        RecordRef<Message> ref = kinds.refOf(record);
         return RecordReference.newBuilder()
                 .setKind(ref.kind().name())
                 .setName(ref.name())
-                .setModRevision(ref.kind().meta(RecordKinds.unwrap(record)).getModRevision());
+                .setModRevision(ref.kind().meta(KindCatalog.unwrap(record)).getModRevision());
     }
 
     /** Returns the row's outcome with the references replaced by their records. */
-    public static CommandOutcome restore(StoreView view, DedupeRow row) {
+    static CommandOutcome restore(StoreView view, KindCatalog kinds, DedupeRow row) {
         CommandOutcome outcome = row.getOutcome();
-        RecordReferences references = new RecordReferences(view, outcome.getRevision());
+        RecordReferences references = new RecordReferences(view, kinds, outcome.getRevision());
         List<WireField> storedFields = WireField.split(outcome.getResponse());
         List<ByteString> fields =
                 new ArrayList<>(storedFields.stream().map(WireField::encoded).toList());
@@ -132,14 +131,14 @@ public final class RecordReferences {
     }
 
     private @Nullable ByteString find(RecordReference reference) {
-        RegistryRecord record = readCurrent(RecordKinds.ofName(reference.getKind()), reference.getName());
+        RegistryRecord record = readCurrent(kinds.ofName(reference.getKind()), reference.getName());
         if (record == null || !matches(record, reference)) {
             record = findInJournal(reference);
         }
         return record == null
                 ? null
                 : UnsafeByteOperations.unsafeWrap(
-                        Bytes.of(reference.getWrapped() ? record : RecordKinds.unwrap(record)));
+                        Bytes.of(reference.getWrapped() ? record : KindCatalog.unwrap(record)));
     }
 
     private <T extends Message> @Nullable RegistryRecord readCurrent(RecordKind<T> kind, String name) {
@@ -175,8 +174,8 @@ public final class RecordReferences {
         return cachedEntry == null ? List.of() : cachedEntry.getChangesList();
     }
 
-    private static boolean matches(RegistryRecord record, RecordReference reference) {
-        RecordReference.Builder actualReference = newReference(record);
+    private boolean matches(RegistryRecord record, RecordReference reference) {
+        RecordReference.Builder actualReference = newReference(kinds, record);
         return actualReference.getKind().equals(reference.getKind())
                 && actualReference.getModRevision() == reference.getModRevision();
     }

@@ -1,4 +1,4 @@
-package io.meshkit.domain.kernel;
+package io.meshkit.domain.rpc;
 
 import io.meshkit.v1.Command;
 import io.meshkit.v1.Credential;
@@ -14,6 +14,15 @@ import java.util.List;
 public record Caller(String principal, Credential credential) {
     /** The credential method of internal commands, which only the Raft leader creates. */
     public static final String SYSTEM = "system";
+
+    /** The credential method of tokens that the registry has issued. */
+    public static final String TOKEN_METHOD = "token";
+
+    /** The credential method of client certificates; the credential's id is the serial number. */
+    public static final String MTLS_METHOD = "mtls";
+
+    /** The credential method of join tokens, which can only be exchanged for a certificate and have no bindings. */
+    public static final String JOIN_METHOD = "join";
 
     /** Prefixes of principals that are reserved for the registry. */
     public static final List<String> RESERVED = List.of("meshkit:", "system:");

@@ -1,14 +1,13 @@
-package io.meshkit.domain.ownership;
+package io.meshkit.domain.shards;
 
-import static io.meshkit.domain.ownership.WorkerKind.WORKER;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 import static io.meshkit.domain.peers.PeerKind.PEER;
-import static io.meshkit.domain.rebalance.RebalancePolicyKind.REBALANCE_POLICY;
+import static io.meshkit.domain.rebalance.policy.RebalancePolicyKind.REBALANCE_POLICY;
 
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

@@ -1,4 +1,4 @@
-package io.meshkit.domain.rebalance;
+package io.meshkit.domain.rebalance.policy;
 
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Times;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * Validates and evaluates the maintenance windows of a rebalance policy: the weekly periods, in UTC, during which the
  * registry may create a plan to rebalance shards.
  */
-final class MaintenanceWindows {
+public final class MaintenanceWindows {
     private static final Pattern TIME = Pattern.compile("([01][0-9]|2[0-3]):[0-5][0-9]");
     private static final List<String> DAYS = List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
     private static final long MINUTE_MS = 60_000;
@@ -41,7 +41,7 @@ final class MaintenanceWindows {
     }
 
     /** Returns the earliest time from now at which a window is open, Unix ms. With no windows, that is now. */
-    static long nextOpenMs(List<MaintenanceWindow> windows, long nowMs) {
+    public static long nextOpenMs(List<MaintenanceWindow> windows, long nowMs) {
         if (windows.isEmpty()) {
             return nowMs;
         }

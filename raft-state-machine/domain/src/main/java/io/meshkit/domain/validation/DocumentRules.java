@@ -1,4 +1,4 @@
-package io.meshkit.domain.kernel;
+package io.meshkit.domain.validation;
 
 import com.google.protobuf.Struct;
 import io.meshkit.v1.ErrorDetail;

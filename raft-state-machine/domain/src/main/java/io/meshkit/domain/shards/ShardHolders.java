@@ -1,6 +1,6 @@
-package io.meshkit.domain.ownership;
+package io.meshkit.domain.shards;
 
-import static io.meshkit.domain.ownership.WorkerKind.WORKER;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import io.meshkit.api.ErrorCode;

@@ -1,4 +1,4 @@
-package io.meshkit.domain.access;
+package io.meshkit.domain.records;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;

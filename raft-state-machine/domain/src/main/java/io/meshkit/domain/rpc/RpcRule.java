@@ -1,4 +1,4 @@
-package io.meshkit.domain.access;
+package io.meshkit.domain.rpc;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -55,12 +55,12 @@ public record RpcRule(String rpcName, Scope scope, VerbKind kind, boolean openTo
         return NODE_SERVED_RECORD_RPCS.contains(rpcName);
     }
 
-    RpcRule withScope(Scope newScope) {
+    public RpcRule withScope(Scope newScope) {
         return new RpcRule(rpcName, newScope, kind, openToAllCallers);
     }
 
     /** Returns the rule of the RPC that reads one record of the kind, such as GetPeer for {@code peer}. */
-    static RpcRule forGetRpc(String kind) {
+    public static RpcRule forGetRpc(String kind) {
         StringBuilder rpcName = new StringBuilder("Get");
         for (String word : kind.split("_", -1)) {
             rpcName.append(word.substring(0, 1).toUpperCase(Locale.ROOT)).append(word.substring(1));

@@ -1,4 +1,5 @@
-package io.meshkit.domain.kernel;
+package io.meshkit.domain;
+import io.meshkit.domain.kernel.FeatureLevel;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;

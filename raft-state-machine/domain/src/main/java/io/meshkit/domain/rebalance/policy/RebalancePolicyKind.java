@@ -1,4 +1,4 @@
-package io.meshkit.domain.rebalance;
+package io.meshkit.domain.rebalance.policy;
 
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.records.AbstractRecordKind;
@@ -30,7 +30,7 @@ public final class RebalancePolicyKind extends AbstractRecordKind<RebalancePolic
     @Override
     public void register(HandlerTable handlers) {
         handlers.addMutations(RebalancePolicyHandlers.all());
-        handlers.addQueries(RebalanceQueries.policies());
+        handlers.addQueries(RebalancePolicyQueries.all());
     }
 
     @Override

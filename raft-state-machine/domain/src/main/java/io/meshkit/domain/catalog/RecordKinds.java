@@ -1,6 +1,5 @@
-package io.meshkit.domain;
+package io.meshkit.domain.catalog;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.BindingKind;
 import io.meshkit.domain.access.RoleKind;
@@ -12,21 +11,22 @@ import io.meshkit.domain.bootstrap.RevocationKind;
 import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.experiments.ExperimentKind;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.leadership.LeadershipKind;
 import io.meshkit.domain.members.MemberKind;
-import io.meshkit.domain.ownership.WorkerKind;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.policies.ActionPolicyKind;
 import io.meshkit.domain.policies.ApprovalKind;
 import io.meshkit.domain.quotas.NamespaceQuotaKind;
 import io.meshkit.domain.rebalance.RebalancePlanKind;
-import io.meshkit.domain.rebalance.RebalancePolicyKind;
+import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.replication.ReplicationKind;
 import io.meshkit.domain.services.ServiceKind;
 import io.meshkit.domain.shards.ShardKind;
+import io.meshkit.domain.workers.WorkerKind;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegistryRecord;
 import java.util.List;
@@ -62,6 +62,8 @@ public final class RecordKinds {
             ExperimentKind.EXPERIMENT,
             ReplicationKind.REPLICATION);
 
+    public static final KindCatalog CATALOG = new KindCatalog(ALL);
+
     private RecordKinds() {}
 
     public static List<String> names() {
@@ -74,12 +76,7 @@ public final class RecordKinds {
      * @throws IllegalArgumentException if there is no such kind
      */
     public static RecordKind<?> ofName(String name) {
-        for (RecordKind<?> kind : ALL) {
-            if (kind.name().equals(name)) {
-                return kind;
-            }
-        }
-        throw new IllegalArgumentException("no kind " + name);
+        return CATALOG.ofName(name);
     }
 
     /**
@@ -103,18 +100,16 @@ public final class RecordKinds {
     }
 
     /** Returns a reference to the wrapped record. */
-    @SuppressWarnings("unchecked") // The kind was determined from the record.
     public static RecordRef<Message> refOf(RegistryRecord record) {
-        return ((RecordKind<Message>) ofName(activeField(record).getName())).refOf(unwrap(record));
+        return CATALOG.refOf(record);
     }
 
     public static Map<String, String> labels(RegistryRecord record) {
         return meta(record).getLabelsMap();
     }
 
-    @SuppressWarnings("unchecked") // The kind was determined from the record.
     public static RecordMeta meta(RegistryRecord record) {
-        return ((RecordKind<Message>) ofName(activeField(record).getName())).meta(unwrap(record));
+        return CATALOG.kindOf(record).meta(unwrap(record));
     }
 
     /**
@@ -123,16 +118,6 @@ public final class RecordKinds {
      * @throws IllegalArgumentException if there is none
      */
     public static Message unwrap(RegistryRecord record) {
-        return (Message) record.getField(activeField(record));
-    }
-
-    /** Returns the field of the wrapper's oneof that is set. The field's name is the name of the record's kind. */
-    private static FieldDescriptor activeField(RegistryRecord record) {
-        FieldDescriptor field = record.getOneofFieldDescriptor(
-                RegistryRecord.getDescriptor().getOneofs().getFirst());
-        if (field == null) {
-            throw new IllegalArgumentException("no record of a known kind");
-        }
-        return field;
+        return KindCatalog.unwrap(record);
     }
 }

@@ -1,4 +1,4 @@
-package io.meshkit.domain.ownership;
+package io.meshkit.domain.workers;
 
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordRef;
@@ -38,8 +38,7 @@ public final class WorkerKind extends AbstractRecordKind<Worker> {
     @Override
     public void register(HandlerTable handlers) {
         handlers.addMutations(WorkerHandlers.all());
-        handlers.addMutations(HoldHandlers.all());
-        handlers.addQueries(OwnershipQueries.all());
+        handlers.addQueries(WorkerQueries.all());
     }
 
     @Override

@@ -1,6 +1,6 @@
-package io.meshkit.domain.rebalance;
+package io.meshkit.domain.rebalance.policy;
 
-import static io.meshkit.domain.rebalance.RebalancePolicyKind.REBALANCE_POLICY;
+import static io.meshkit.domain.rebalance.policy.RebalancePolicyKind.REBALANCE_POLICY;
 
 import com.google.protobuf.Duration;
 import io.meshkit.domain.kernel.CommandHandler;
@@ -84,10 +84,10 @@ public final class RebalancePolicyHandlers {
                 "name each node in one of the lists");
         policy.getScorerWeightsMap()
                 .forEach((scorer, weight) -> check.that(
-                                PlacementRules.scorerIds().contains(scorer),
+                                ScorerIds.ALL.contains(scorer),
                                 FIELD_PREFIX + "scorerWeights",
                                 "unknown scorer: " + Check.quote(scorer),
-                                String.join(", ", PlacementRules.scorerIds()))
+                                String.join(", ", ScorerIds.ALL))
                         .number(FIELD_PREFIX + "scorerWeights." + scorer, weight, 0, 100));
         checkLimits(policy, check);
         check.each(

@@ -1,4 +1,4 @@
-package io.meshkit.domain.kernel;
+package io.meshkit.domain.rpc;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;

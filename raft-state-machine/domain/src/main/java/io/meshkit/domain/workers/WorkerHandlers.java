@@ -1,7 +1,7 @@
-package io.meshkit.domain.ownership;
+package io.meshkit.domain.workers;
 
-import static io.meshkit.domain.ownership.WorkerKind.WORKER;
-import static io.meshkit.domain.rebalance.RebalancePolicyKind.REBALANCE_POLICY;
+import static io.meshkit.domain.rebalance.policy.RebalancePolicyKind.REBALANCE_POLICY;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
@@ -66,7 +66,7 @@ public final class WorkerHandlers {
                         (context, request, worker) -> ifLeaseMatches(worker, request.getLeaseId(), Decision.remove())));
     }
 
-    static void check(String namespace, String nodeId, long leaseId, Check check) {
+    public static void check(String namespace, String nodeId, long leaseId, Check check) {
         check.id("namespace", namespace).id("nodeId", nodeId).lease("leaseId", leaseId);
     }
 
@@ -77,7 +77,7 @@ public final class WorkerHandlers {
     }
 
     /** Returns an error if the lease is not the worker's current one, otherwise null. 0 matches any lease. */
-    static @Nullable ErrorDetail checkLease(Worker worker, long lease) {
+    public static @Nullable ErrorDetail checkLease(Worker worker, long lease) {
         long currentLeaseId = worker.getLease().getId();
         return lease == 0 || lease == currentLeaseId
                 ? null

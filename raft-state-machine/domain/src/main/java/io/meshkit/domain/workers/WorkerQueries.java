@@ -1,6 +1,6 @@
-package io.meshkit.domain.ownership;
+package io.meshkit.domain.workers;
 
-import static io.meshkit.domain.ownership.WorkerKind.WORKER;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
 import io.meshkit.domain.query.Filters;
 import io.meshkit.domain.query.QueryHandler;
@@ -19,13 +19,13 @@ import java.util.List;
  * Serves GetWorker and ListWorkers. A worker is a process of a peer (a service instance, identified by its node id)
  * that works on the shards of one namespace.
  */
-public final class OwnershipQueries {
-    private OwnershipQueries() {}
+public final class WorkerQueries {
+    private WorkerQueries() {}
 
     static List<QueryHandler<?>> all() {
         return List.of(
-                new QueryHandler<>(GetWorkerRequest.getDefaultInstance(), OwnershipQueries::getWorker),
-                new QueryHandler<>(ListWorkersRequest.getDefaultInstance(), OwnershipQueries::listWorkers));
+                new QueryHandler<>(GetWorkerRequest.getDefaultInstance(), WorkerQueries::getWorker),
+                new QueryHandler<>(ListWorkersRequest.getDefaultInstance(), WorkerQueries::listWorkers));
     }
 
     private static QueryResult getWorker(StoreView view, GetWorkerRequest request, Check check) {
