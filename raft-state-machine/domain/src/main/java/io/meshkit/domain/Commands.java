@@ -83,7 +83,7 @@ public final class Commands {
         for (TransactionOperation step : command.getTransact().getOperationsList()) {
             if (step.getOperationCase() == OperationCase.OPERATION_NOT_SET
                     && !step.getUnknownFields().asMap().isEmpty()) {
-                throw new IllegalStateException("transaction with an operation that this version does not know: "
+                throw new IllegalStateException("the transaction has an operation that this version does not know: "
                         + step.getUnknownFields().asMap().keySet());
             }
         }
@@ -97,10 +97,8 @@ public final class Commands {
         return requiredLevel <= currentLevel
                 ? Optional.empty()
                 : Optional.of(Errors.precondition(
-                        Requests.rpcName(operation(command))
-                                + " asks for something that the quorum can do from feature level " + requiredLevel
-                                + " on, and it is at " + currentLevel,
-                        "upgrade every member, then: omnirelay quorum upgrade finalize"));
+                        "this " + Requests.rpcName(operation(command)) + " request requires feature level " + requiredLevel + ", but the quorum is at level " + currentLevel,
+                        "Upgrade every member, then run: omnirelay quorum upgrade finalize"));
     }
 
     /** Returns the empty response message of the command's RPC. */

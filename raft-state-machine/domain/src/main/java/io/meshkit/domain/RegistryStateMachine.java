@@ -86,8 +86,8 @@ public final class RegistryStateMachine {
      */
     public Applied apply(StoreView view, LogEntry entry, LogPosition position) {
         if (entry.getFormat() != LOG_FORMAT) {
-            throw new IllegalStateException("log entry of format " + entry.getFormat() + " at " + position
-                    + "; this version reads format " + LOG_FORMAT);
+            throw new IllegalStateException("log entry " + position + " has format " + entry.getFormat()
+                    + ", but this version reads format " + LOG_FORMAT);
         }
         requireNotYetApplied(view, position);
         EntryApplier applier = new EntryApplier(
@@ -230,7 +230,7 @@ public final class RegistryStateMachine {
     private static void requireNotYetApplied(StoreView view, LogPosition position) {
         Optional<LogPosition> lastApplied = StateMeta.position(view);
         if (lastApplied.isPresent() && lastApplied.get().index() >= position.index()) {
-            throw new IllegalStateException(position + " comes after " + lastApplied.get() + ": applied twice");
+            throw new IllegalStateException("log entry " + position + " would be applied twice: the last applied entry is " + lastApplied.get());
         }
     }
 }

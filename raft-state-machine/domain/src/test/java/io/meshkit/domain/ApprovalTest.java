@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two pairs of eyes: a mutation that a policy wants approved happens once, as it was approved, or not at all. */
+/** Two pairs of eyes: a mutation that a policy requires approved happens once, as it was approved, or not at all. */
 class ApprovalTest {
     private static final Caller ROOT = caller("root");
     private static final Caller ALICE = caller("alice");
@@ -141,7 +141,7 @@ class ApprovalTest {
                 ALICE,
                 Make.drain("a"),
                 ErrorCode.FORBIDDEN,
-                "the approval of somebody else, and none is named | ask for");
+                "the approval of another user, and no approval id was given | Request approval");
         String records = Digests.records(registry.store);
         String id = ask(ALICE, Make.drain("a"));
 
@@ -174,7 +174,7 @@ class ApprovalTest {
 
         given(ALICE, Make.resume("a"));
         refused(ALICE, under(id, Make.drain("a")), ErrorCode.FORBIDDEN, "was used, was rejected or has expired");
-        refused(BOB, approve(id), ErrorCode.NOT_FOUND, "was used");
+        refused(BOB, approve(id), ErrorCode.NOT_FOUND, "may have been used");
     }
 
     @Test
@@ -209,8 +209,8 @@ class ApprovalTest {
                 under(id, Registry.with(exact, options -> options.setIfMatch("*"))),
                 ErrorCode.FORBIDDEN,
                 "is for another mutation");
-        refused(CAROL, under(id, exact), ErrorCode.FORBIDDEN, "was asked for by alice");
-        refused(BOB, under(id, exact), ErrorCode.FORBIDDEN, "was asked for by alice");
+        refused(CAROL, under(id, exact), ErrorCode.FORBIDDEN, "was requested by alice");
+        refused(BOB, under(id, exact), ErrorCode.FORBIDDEN, "was requested by alice");
         given(ALICE, under(id, exact));
     }
 
@@ -219,7 +219,7 @@ class ApprovalTest {
         given(ROOT, policy(2));
         String id = ask(ALICE, Make.drain("a"));
 
-        refused(ALICE, approve(id), ErrorCode.FORBIDDEN, "somebody else must approve it");
+        refused(ALICE, approve(id), ErrorCode.FORBIDDEN, "Another user must approve it");
         given(BOB, approve(id));
         assertThat(given(BOB, approve(id)).result().getChanged()).isFalse();
         refused(ALICE, under(id, Make.drain("a")), ErrorCode.FORBIDDEN, "has 1 of 2");
@@ -239,13 +239,13 @@ class ApprovalTest {
         String id = ask(ALICE, Make.drain("a"));
 
         refused(caller("reader"), approve(id), ErrorCode.FORBIDDEN, "may not use ApproveMutation");
-        refused(caller("dave"), approve(id), ErrorCode.FORBIDDEN, "only who could make the mutation");
-        refused(caller("dave"), reject(id), ErrorCode.FORBIDDEN, "only who could make the mutation");
+        refused(caller("dave"), approve(id), ErrorCode.FORBIDDEN, "requires permission to perform the requested mutation");
+        refused(caller("dave"), reject(id), ErrorCode.FORBIDDEN, "requires permission to perform the requested mutation");
 
         DeleteActionPolicyRequest delete =
                 DeleteActionPolicyRequest.newBuilder().setId("two").build();
         String ofAdmin = ask(ROOT, delete);
-        refused(BOB, approve(ofAdmin), ErrorCode.FORBIDDEN, "only who could make the mutation");
+        refused(BOB, approve(ofAdmin), ErrorCode.FORBIDDEN, "requires permission to perform the requested mutation");
         given(ROOT, grant(Binding.newBuilder().setPrincipal("root2").setRole("mesh.admin")));
         given(caller("root2"), approve(ofAdmin));
         given(ROOT, under(ofAdmin, delete));
@@ -285,7 +285,7 @@ class ApprovalTest {
     @Test
     void whatWouldBeRefused_isNeitherAskedForNorApproved() {
         refused(ALICE, asking(Make.drain("nobody")), ErrorCode.NOT_FOUND, "does not exist");
-        refused(ALICE, asking(Make.cordon("a")), ErrorCode.PRECONDITION_FAILED, "no policy wants an approval");
+        refused(ALICE, asking(Make.cordon("a")), ErrorCode.PRECONDITION_FAILED, "no policy requires an approval");
         refused(
                 ALICE,
                 asking(DeleteActionPolicyRequest.newBuilder().setId("two").build()),
@@ -295,7 +295,7 @@ class ApprovalTest {
         String id = ask(ALICE, fresh);
         given(BOB, Make.cordon("a"));
 
-        refused(BOB, approve(id), ErrorCode.PRECONDITION_FAILED, "would be refused now");
+        refused(BOB, approve(id), ErrorCode.PRECONDITION_FAILED, "would now be rejected");
         given(BOB, reject(id));
         refused(BOB, approve(id), ErrorCode.NOT_FOUND, id);
     }
@@ -308,7 +308,7 @@ class ApprovalTest {
         registry.nowMs += DomainLimits.APPROVAL_TTL_MS_DEFAULT;
 
         refused(ALICE, under(given, Make.drain("a")), ErrorCode.FORBIDDEN, "has expired");
-        refused(BOB, approve(open), ErrorCode.PRECONDITION_FAILED, "can ask again");
+        refused(BOB, approve(open), ErrorCode.PRECONDITION_FAILED, "request a new approval");
         registry.nowMs++;
         ask(ALICE, Make.drain("b"));
         assertThat(registry.query(ListApprovalsRequest.getDefaultInstance(), ListApprovalsResponse.class)
@@ -363,7 +363,7 @@ class ApprovalTest {
     @Test
     void transaction_isApprovedAsAWhole() {
         Message both = TransactHandlerTest.transact(Make.cordon("b"), Make.drain("a"));
-        refused(ALICE, both, ErrorCode.FORBIDDEN, "the approval of somebody else");
+        refused(ALICE, both, ErrorCode.FORBIDDEN, "the approval of another user");
         String id = ask(ALICE, both);
         given(BOB, approve(id));
 
@@ -380,7 +380,7 @@ class ApprovalTest {
         RevokeTokenBatchRequest batch =
                 RevokeTokenBatchRequest.newBuilder().setBatchId("night").build();
 
-        refused(ROOT, batch, ErrorCode.FORBIDDEN, "policy two asks for a reason");
+        refused(ROOT, batch, ErrorCode.FORBIDDEN, "policy two requires a reason");
         given(ROOT, Registry.with(batch, options -> options.setReason("leaked")));
     }
 
@@ -415,7 +415,7 @@ class ApprovalTest {
                                 .setRequireReason(true))
                         .build());
 
-        refused(ALICE, asking(Make.drain("a")), ErrorCode.FORBIDDEN, "policy why asks for a reason");
+        refused(ALICE, asking(Make.drain("a")), ErrorCode.FORBIDDEN, "policy why requires a reason");
         String id = ask(ALICE, Registry.with(Make.drain("a"), options -> options.setReason("disk")));
         // Approvals themselves are asked for nothing.
         given(BOB, approve(id));
@@ -431,7 +431,7 @@ class ApprovalTest {
                 .containsExactly(PolicyRequirement.newBuilder()
                         .setPolicy("two")
                         .setKind(PolicyRequirement.Kind.APPROVAL)
-                        .setDetail("the approval of somebody else, and none is named")
+                        .setDetail("the approval of another user, and no approval id was given")
                         .build());
         String id = ask(ALICE, Make.drain("a"));
         given(BOB, approve(id));
@@ -448,7 +448,7 @@ class ApprovalTest {
         for (int i = 0; i < DomainLimits.APPROVALS_PER_REQUESTER_MAX; i++) {
             ask(ALICE, Make.drain("a"));
         }
-        refused(ALICE, asking(Make.drain("a")), ErrorCode.LIMIT_EXCEEDED, "alice has asked for 50 already");
+        refused(ALICE, asking(Make.drain("a")), ErrorCode.LIMIT_EXCEEDED, "alice has reached its limit of 50");
         ask(BOB, Make.drain("a"));
 
         Message large = TransactHandlerTest.transact(
@@ -474,7 +474,7 @@ class ApprovalTest {
             }
         }
 
-        refused(ALICE, asking(Make.drain("a")), ErrorCode.LIMIT_EXCEEDED, "there are 1000 approvals already");
+        refused(ALICE, asking(Make.drain("a")), ErrorCode.LIMIT_EXCEEDED, "limit of 1000 pending approvals");
         // Expired ones make room, a few for each that is asked for.
         registry.nowMs += DomainLimits.APPROVAL_TTL_MS_DEFAULT + 1;
         ask(ALICE, Make.drain("a"));

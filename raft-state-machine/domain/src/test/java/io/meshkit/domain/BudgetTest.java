@@ -76,9 +76,9 @@ class BudgetTest {
 
             assertThat(registry.mutate(Large.emptyPatches("a", 8)).isRejected()).isFalse();
             assertThat(registry.mutate(Large.emptyPatches("a", 9)).error().getMessage())
-                    .contains("the response would have");
+                    .contains("the response would exceed");
             assertThat(registry.mutate(Large.emptyPatches("a", 256)).error().getMessage())
-                    .contains("reads more than");
+                    .contains("the records that the mutation reads exceed");
         }
     }
 

@@ -46,7 +46,7 @@ class ClusterHandlersTest {
                         "create: no region",
                         Make.create(Make.descriptor("c").clearRegion().build()),
                         INVALID_REQUEST,
-                        "name the region"),
+                        "Specify the cluster's region"),
                 Refusal.of(
                         "create: no owner",
                         Make.create(Make.descriptor("c").clearOwners().build()),
@@ -61,7 +61,7 @@ class ClusterHandlersTest {
                         "create: priority",
                         Make.create(Make.descriptor("c").setPriority(1001).build()),
                         INVALID_REQUEST,
-                        "0–1000"),
+                        "0 to 1000"),
                 Refusal.of(
                         "create: fails over to itself",
                         Make.create(Make.descriptor("c")
@@ -70,7 +70,7 @@ class ClusterHandlersTest {
                                         .addTargets("c"))
                                 .build()),
                         INVALID_REQUEST,
-                        "itself"),
+                        "cannot appear in its own"),
                 Refusal.of(
                         "create: unknown dependency",
                         Make.create(Make.descriptor("c").addDependencies("d").build()),
@@ -80,14 +80,14 @@ class ClusterHandlersTest {
                         "create: depends on itself",
                         Make.create(Make.descriptor("c").addDependencies("c").build()),
                         INVALID_REQUEST,
-                        "itself"),
+                        "cannot appear in its own"),
                 Refusal.of(
                         "create: exists with another region",
                         Make.create(Make.descriptor("c").setRegion("us").build()),
                         ALREADY_EXISTS,
-                        "update it",
+                        "Update it",
                         PASSIVE),
-                Refusal.of("create: exists in another state", PASSIVE, ALREADY_EXISTS, "update it", OTHER, ACTIVE),
+                Refusal.of("create: exists in another state", PASSIVE, ALREADY_EXISTS, "Update it", OTHER, ACTIVE),
                 Refusal.of(
                         "create: unknown state",
                         Make.create(Make.descriptor("c").setStateValue(99).build()),
@@ -123,7 +123,7 @@ class ClusterHandlersTest {
                         "update: output only",
                         Make.updateCluster(Cluster.newBuilder().setId("c").build(), "failover_epoch"),
                         INVALID_REQUEST,
-                        "allowed are region, state",
+                        "one of: region, state",
                         PASSIVE),
                 Refusal.of(
                         "update: unspecified state",
@@ -151,7 +151,7 @@ class ClusterHandlersTest {
                                 .setExpectedFailoverEpoch(7)
                                 .build(),
                         STALE_FENCING_TOKEN,
-                        "is 1, not 7",
+                        "is 1, but the request expected 7",
                         OTHER,
                         PASSIVE),
                 Refusal.of(
@@ -160,7 +160,7 @@ class ClusterHandlersTest {
                                 .setExpectedFailoverEpoch(7)
                                 .build(),
                         STALE_FENCING_TOKEN,
-                        "not 7",
+                        "expected 7",
                         ACTIVE),
                 Refusal.of(
                         "promote: stale version",
@@ -168,7 +168,7 @@ class ClusterHandlersTest {
                         REVISION_MISMATCH,
                         "version is 1, not 2",
                         PASSIVE),
-                Refusal.of("demote: last active", Make.demote("c"), PRECONDITION_FAILED, "promote another", ACTIVE),
+                Refusal.of("demote: last active", Make.demote("c"), PRECONDITION_FAILED, "Promote another", ACTIVE),
                 Refusal.of(
                         "demote: maintenance",
                         Make.demote("c"),
@@ -181,7 +181,7 @@ class ClusterHandlersTest {
                         "demote: stale epoch",
                         Make.demote("c").toBuilder().setExpectedFailoverEpoch(1).build(),
                         STALE_FENCING_TOKEN,
-                        "is 2, not 1",
+                        "is 2, but the request expected 1",
                         ACTIVE,
                         OTHER),
                 Refusal.of("delete: active", Make.deleteCluster("c"), PRECONDITION_FAILED, "is ACTIVE", ACTIVE),

@@ -44,7 +44,7 @@ class ConfigHandlersTest {
                         of(Value.newBuilder().setNumberValue(Double.NaN).build()),
                         INVALID_REQUEST,
                         "finite"),
-                Refusal.of("patch: nothing", of(Value.getDefaultInstance()), INVALID_REQUEST, "use null"),
+                Refusal.of("patch: nothing", of(Value.getDefaultInstance()), INVALID_REQUEST, "use an explicit null"),
                 Refusal.of("patch: too deep", of(nested(DomainLimits.CONFIG_DEPTH_MAX)), LIMIT_EXCEEDED, "32 levels"),
                 Refusal.of(
                         "patch: lists too deep", of(nestedLists(DomainLimits.CONFIG_DEPTH_MAX)), LIMIT_EXCEEDED, "32"),

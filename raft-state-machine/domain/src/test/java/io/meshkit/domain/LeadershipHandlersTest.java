@@ -45,15 +45,15 @@ class LeadershipHandlersTest {
                         INVALID_REQUEST,
                         "ttl is 0 ms"),
                 Refusal.of("too many labels", manyLabels.build(), LIMIT_EXCEEDED, "at most 64"),
-                Refusal.of("led", Make.campaign("x", "b", false), PRECONDITION_FAILED, "led by a", LED),
-                Refusal.of("full queue", Make.campaign("x", "z", true), LIMIT_EXCEEDED, "64 candidates", full),
+                Refusal.of("led", Make.campaign("x", "b", false), PRECONDITION_FAILED, "has the leader a", LED),
+                Refusal.of("full queue", Make.campaign("x", "z", true), LIMIT_EXCEEDED, "64 waiting candidates", full),
                 Refusal.of("resign: no scope", Make.resign("x", "a", 0), NOT_FOUND, "leadership x"),
                 Refusal.of("resign: another lease", Make.resign("x", "a", 9), LEASE_EXPIRED, "has lease 1", LED),
-                Refusal.of("delete: led", Make.deleteLeadership("x"), PRECONDITION_FAILED, "led by a", LED),
+                Refusal.of("delete: led", Make.deleteLeadership("x"), PRECONDITION_FAILED, "a is its leader", LED),
                 Refusal.of("fence: no scope", fenced("x", 2), STALE_FENCING_TOKEN, "does not exist"),
-                Refusal.of("fence: older", fenced("x", 1), STALE_FENCING_TOKEN, "is 2, not 1", LED),
-                Refusal.of("fence: never handed out", fenced("x", 3), STALE_FENCING_TOKEN, "is 2, not 3", LED),
-                Refusal.of("fence: vacant", fenced("x", 2), LEASE_EXPIRED, "no more", LED, VACATED),
+                Refusal.of("fence: older", fenced("x", 1), STALE_FENCING_TOKEN, "token 1 is not valid for election x, whose current token is 2", LED),
+                Refusal.of("fence: never handed out", fenced("x", 3), STALE_FENCING_TOKEN, "token 3 is not valid for election x, whose current token is 2", LED),
+                Refusal.of("fence: vacant", fenced("x", 2), LEASE_EXPIRED, "no longer the leader", LED, VACATED),
                 Refusal.of("fence: no token", fenced("x", 0), INVALID_REQUEST, "fencingToken", LED));
     }
 

@@ -33,10 +33,10 @@ class LeasesTest {
                 .mapToObj(id -> Make.step(RENEW, id, 1))
                 .toArray(LeaseStep[]::new);
         return Stream.of(
-                Refusal.of("ttl too short", Make.leased("p", 999), INVALID_REQUEST, "1000–86400000 ms"),
+                Refusal.of("ttl too short", Make.leased("p", 999), INVALID_REQUEST, "1000 to 86400000 ms"),
                 Refusal.of("ttl too long", Make.leased("p", 86_400_001), INVALID_REQUEST, "86400001 ms"),
                 Refusal.of("leave: another lease", Make.leave("p", 7), LEASE_EXPIRED, "has lease 1", leased),
-                Refusal.of("leave: no lease", Make.leave("p", 7), LEASE_EXPIRED, "has none", Make.register("p")),
+                Refusal.of("leave: no lease", Make.leave("p", 7), LEASE_EXPIRED, "has no lease", Make.register("p")),
                 Refusal.of("leave: negative", Make.leave("p", -1), INVALID_REQUEST, "leaseId", leased),
                 Refusal.of(
                         "settle: another term",
@@ -44,13 +44,13 @@ class LeasesTest {
                         STALE_FENCING_TOKEN,
                         "term",
                         leased),
-                Refusal.of("settle: nothing", Make.settle(1), INVALID_REQUEST, "no steps"),
+                Refusal.of("settle: nothing", Make.settle(1), INVALID_REQUEST, "steps is empty"),
                 Refusal.of("settle: too much", Make.settle(1, many), LIMIT_EXCEEDED, "at most 128"),
                 Refusal.of(
                         "settle: twice",
                         Make.settle(1, Make.step(RENEW, 1, 1), Make.step(EXPIRE, 1, 1)),
                         INVALID_REQUEST,
-                        "two steps"));
+                        "appears more than once"));
     }
 
     @ParameterizedTest
@@ -168,7 +168,7 @@ class LeasesTest {
             assertThat(registry.mutate(Make.leased("q", 3000)).isRejected()).isFalse();
             registry.mutate(Make.deregister("q"));
             assertThat(registry.mutate(Make.campaign("y", "b", true)).error().getMessage())
-                    .contains("1 leaderships already");
+                    .contains("limit of 1 leaderships");
             assertThat(List.copyOf(registry.journal)).isNotEmpty();
         }
     }

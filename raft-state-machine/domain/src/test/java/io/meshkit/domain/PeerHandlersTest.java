@@ -37,7 +37,7 @@ class PeerHandlersTest {
         return Stream.of(
                 Refusal.of("register: no id", Make.register(""), INVALID_REQUEST, "peer.id"),
                 Refusal.of("register: bad id", Make.register("-p"), INVALID_REQUEST, "starting with"),
-                Refusal.of("register: long id", Make.register("p".repeat(129)), INVALID_REQUEST, "1–128"),
+                Refusal.of("register: long id", Make.register("p".repeat(129)), INVALID_REQUEST, "1 to 128"),
                 Refusal.of(
                         "register: unknown cluster",
                         Make.register(p().setClusterId("c").build()),
@@ -50,7 +50,7 @@ class PeerHandlersTest {
                                         .setAddress("h:1"))
                                 .build()),
                         INVALID_REQUEST,
-                        "grpc, http2, http3, http, https or tcp"),
+                        "grpc, http2, http3, http, https, tcp"),
                 Refusal.of(
                         "register: bad address",
                         Make.register(p().addEndpoints(PeerEndpoint.newBuilder()
@@ -58,7 +58,7 @@ class PeerHandlersTest {
                                         .setAddress("h:70000"))
                                 .build()),
                         INVALID_REQUEST,
-                        "not host:port"),
+                        "invalid address"),
                 Refusal.of(
                         "register: infinite latency",
                         Make.register(p().setHealth(PeerHealth.newBuilder().setLatencyP99Ms(Double.POSITIVE_INFINITY))
@@ -89,7 +89,7 @@ class PeerHandlersTest {
                         Make.register(p().setMeta(RecordMeta.newBuilder().putLabels("a=b", "v"))
                                 .build()),
                         INVALID_REQUEST,
-                        "not a key"),
+                        "invalid label or annotation key"),
                 Refusal.of(
                         "register: exists, otherwise",
                         Make.register(p().setRole("x").build()),
@@ -112,14 +112,14 @@ class PeerHandlersTest {
                         "update: output only",
                         Make.updatePeer(p().build(), "admin_state"),
                         INVALID_REQUEST,
-                        "allowed are role, cluster_id",
+                        "one of: role, cluster_id",
                         P),
                 Refusal.of("update: missing", Make.updatePeer(p().build(), "role"), NOT_FOUND, "peer p"),
                 Refusal.of(
                         "update: unknown cluster",
                         Make.updatePeer(p().setClusterId("c").build(), "cluster_id"),
                         PRECONDITION_FAILED,
-                        "create the cluster",
+                        "Create the cluster",
                         P),
                 Refusal.of(
                         "label: nothing named",
@@ -149,43 +149,43 @@ class PeerHandlersTest {
                         "cordon: draining",
                         Make.cordon("p"),
                         PRECONDITION_FAILED,
-                        "resume it first",
+                        "Resume it first",
                         P,
                         Make.drain("p")),
                 Refusal.of(
                         "uncordon: draining",
                         Make.uncordon("p"),
                         PRECONDITION_FAILED,
-                        "resume makes it active",
+                        "resume it instead",
                         P,
                         Make.drain("p")),
                 Refusal.of(
                         "drain: drained",
                         Make.drain("p"),
                         PRECONDITION_FAILED,
-                        "resume it first",
+                        "Resume it first",
                         P,
                         Make.drain("p"),
                         Make.drained("p")),
-                Refusal.of("drained: active", Make.drained("p"), PRECONDITION_FAILED, "begin the drain", P),
+                Refusal.of("drained: active", Make.drained("p"), PRECONDITION_FAILED, "Start the drain", P),
                 Refusal.of(
                         "drained: owns a shard",
                         Make.drained("p"),
                         PRECONDITION_FAILED,
-                        "owns 1 and leads 0",
+                        "owns 1 shards and is the leader of 0",
                         P,
                         Make.shard("ns", "s", "p"),
                         Make.drain("p")),
-                Refusal.of("resume: cordoned", Make.resume("p"), PRECONDITION_FAILED, "uncordon", P, Make.cordon("p")),
+                Refusal.of("resume: cordoned", Make.resume("p"), PRECONDITION_FAILED, "Uncordon it", P, Make.cordon("p")),
                 Refusal.of(
                         "deregister: owns shards",
                         Make.deregister("p"),
                         PRECONDITION_FAILED,
-                        "owns 2 and leads 0 shards",
+                        "owns 2 shards and is the leader of 0",
                         P,
                         Make.shard("ns", "s", "p"),
                         Make.shard("ns", "t", "p")),
-                Refusal.of("deregister: missing", Make.deregister("p"), NOT_FOUND, "list the peers"));
+                Refusal.of("deregister: missing", Make.deregister("p"), NOT_FOUND, "List the peers"));
     }
 
     @ParameterizedTest

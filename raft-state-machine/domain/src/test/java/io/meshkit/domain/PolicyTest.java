@@ -94,7 +94,7 @@ class PolicyTest {
     void withoutAReason_isRefusedAndSaysHowToGiveOne() {
         given(Make.register("a"), put(policy("DrainPeer").setRequireReason(true)));
 
-        refused(Make.drain("a"), "policy p asks for a reason | say why: options.reason, header x-meshkit-reason");
+        refused(Make.drain("a"), "policy p requires a reason | Specify a reason with --reason, options.reason or the header x-meshkit-reason");
         refused(Registry.with(Make.drain("a"), options -> options.setReason("  ")), "options.reason");
         accepted(Make.cordon("a"));
         accepted(reasoned(Make.drain("a")));
@@ -104,7 +104,7 @@ class PolicyTest {
     void withoutTheRightTicket_isRefused() {
         given(Make.register("a"), put(policy("*").setRequireTicket(true).setTicketPattern("CHG-#")));
 
-        refused(Make.cordon("a"), "asks for a change ticket like CHG-#");
+        refused(Make.cordon("a"), "requires a change ticket like CHG-#");
         refused(ticketed(Make.cordon("a"), "INC-7"), "options.changeTicket");
         refused(ticketed(Make.cordon("a"), "CHG-"), "options.changeTicket");
         accepted(ticketed(Make.cordon("a"), "CHG-1041"));
@@ -117,8 +117,8 @@ class PolicyTest {
                 put(policy("Drain*").setRequireTicket(true)),
                 put(policy("DrainPeer").setId("q").setRequireReason(true)));
 
-        refused(Make.drain("a"), "policy p asks for a change ticket; policy q asks for a reason | name the change");
-        refused(reasoned(Make.drain("a")), "policy p asks for a change ticket | ");
+        refused(Make.drain("a"), "policy p requires a change ticket; policy q requires a reason | Specify a change");
+        refused(reasoned(Make.drain("a")), "policy p requires a change ticket | ");
         accepted(reasoned(ticketed(Make.drain("a"), "T")));
     }
 
@@ -157,7 +157,7 @@ class PolicyTest {
         accepted(ticketed(mixed, "CHG-1"));
 
         given(put(policy("Transact").setId("q").setRequireReason(true)));
-        refused(transact(Make.uncordon("b")), "policy q asks for a reason");
+        refused(transact(Make.uncordon("b")), "policy q requires a reason");
         accepted(Make.uncordon("b"));
     }
 
@@ -302,25 +302,25 @@ class PolicyTest {
         ErrorCode invalid = ErrorCode.INVALID_REQUEST;
         return Stream.of(
                 Refusal.of("no id", put(policy("*").setId("").setRequireReason(true)), invalid, "actionPolicy.id"),
-                Refusal.of("no verb", put(policy().setRequireReason(true)), invalid, "names no verb"),
+                Refusal.of("no verb", put(policy().setRequireReason(true)), invalid, "has no verbs"),
                 Refusal.of("no name of a verb", put(policy("a b").setRequireReason(true)), invalid, "verbs[0]"),
-                Refusal.of("a star within", put(policy("*Peer").setRequireReason(true)), invalid, "not a verb"),
-                Refusal.of("asks for nothing", put(policy("*")), invalid, "asks for nothing"),
+                Refusal.of("a star within", put(policy("*Peer").setRequireReason(true)), invalid, "invalid verb"),
+                Refusal.of("has no requirements", put(policy("*")), invalid, "has no requirements"),
                 Refusal.of(
                         "a pattern alone",
                         put(policy("*").setRequireReason(true).setTicketPattern("A")),
                         invalid,
-                        "set requireTicket"),
+                        "Set requireTicket"),
                 Refusal.of(
                         "too many approvals",
                         put(policy("*").setRequiredApprovals(DomainLimits.APPROVALS_REQUIRED_MAX + 1)),
                         invalid,
-                        "0–5"),
+                        "0 to 5"),
                 Refusal.of(
                         "a lifetime without approvals",
                         put(policy("*").setRequireReason(true).setApprovalTtl(Times.duration(120_000))),
                         invalid,
-                        "set requiredApprovals"),
+                        "Set requiredApprovals"),
                 Refusal.of(
                         "a lifetime too short",
                         put(policy("*")
@@ -349,7 +349,7 @@ class PolicyTest {
                         "no such policy",
                         DeleteActionPolicyRequest.newBuilder().setId("x").build(),
                         ErrorCode.NOT_FOUND,
-                        "list the action_policies"));
+                        "List the action_policies"));
     }
 
     @ParameterizedTest

@@ -92,7 +92,7 @@ class QuarantineTest {
         accept(Make.register("p"), QUARANTINE);
         Registry.Answer answer = registry.mutate(request);
         assertThat(answer.code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
-        assertThat(answer.error().toString()).contains("is quarantined", "unquarantine");
+        assertThat(answer.error().toString()).contains("is quarantined").containsIgnoringCase("unquarantine");
     }
 
     @Test

@@ -70,7 +70,7 @@ class QuotaTest {
 
         refused(
                 Make.shard("orders", "s3", ""),
-                "namespace orders has 2 shards; its quota is 2 | delete shards that are no longer needed, or have");
+                "namespace orders has 2 shards; its quota is 2 | Delete shards that are no longer needed, or have");
         accepted(Make.shard("other", "s3", ""), Make.shardStatus("orders", "s1", ShardStatus.SHARD_STATUS_PAUSED));
         accepted(Make.deleteShard("orders", "s1"), Make.shard("orders", "s3", ""));
         refused(Make.shard("orders", "s1", ""), "has 2 shards");
@@ -103,7 +103,7 @@ class QuotaTest {
                 Make.shard("a", "s1", ""),
                 Make.shard("b", "s1", ""));
 
-        refused(Make.shard("a", "s2", ""), "its quota, that of all without their own, is 1");
+        refused(Make.shard("a", "s2", ""), "the default quota is 1");
         accepted(DeleteQuotaRequest.newBuilder().setNamespace("*").build(), Make.shard("a", "s2", ""));
         accepted(DeleteQuotaRequest.newBuilder().setNamespace("orders").build(), Make.shard("orders", "s3", ""));
         accepted(quota("orders", 3));
@@ -127,7 +127,7 @@ class QuotaTest {
             accepted(quota("n-" + i, 1));
         }
 
-        refused(quota("one-more", 1), "there are 10000 namespace_quotas already");
+        refused(quota("one-more", 1), "limit of 10000 namespace_quotas");
         accepted(quota("n-7", 2));
     }
 
@@ -193,13 +193,13 @@ class QuotaTest {
         ErrorCode invalid = ErrorCode.INVALID_REQUEST;
         return Stream.of(
                 Refusal.of("no namespace", quota("", 1), invalid, "namespaceQuota.namespace"),
-                Refusal.of("no name of one", quota("a*", 1), invalid, "is not an id"),
+                Refusal.of("no name of one", quota("a*", 1), invalid, "is not a valid id"),
                 Refusal.of("less than none", quota("a", -1), invalid, "namespaceQuota.shardsMax"),
                 Refusal.of(
                         "no such quota",
                         DeleteQuotaRequest.newBuilder().setNamespace("a").build(),
                         ErrorCode.NOT_FOUND,
-                        "list the namespace_quotas"));
+                        "List the namespace_quotas"));
     }
 
     @ParameterizedTest

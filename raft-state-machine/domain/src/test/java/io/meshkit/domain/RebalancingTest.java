@@ -361,7 +361,7 @@ class RebalancingTest {
     void refusalsSayWhatToDo() {
         fleet.shards(4).start("a", "b").settleFor(5_000);
         refused(create(move("nobody", "a")), ErrorCode.PRECONDITION_FAILED, "shard orders/nobody does not exist");
-        refused(create(move("s0000", "zzz")), ErrorCode.PRECONDITION_FAILED, "zzz takes no shards");
+        refused(create(move("s0000", "zzz")), ErrorCode.PRECONDITION_FAILED, "zzz cannot receive shards");
         refused(
                 CreateRebalancePlanRequest.newBuilder()
                         .setNamespace(ShardFleet.NS)
@@ -371,12 +371,12 @@ class RebalancingTest {
         refused(
                 ApproveRebalancePlanRequest.newBuilder().setId("plan-7").build(),
                 ErrorCode.INVALID_REQUEST,
-                "not a plan's id");
+                "invalid plan id");
         refused(ApproveRebalancePlanRequest.newBuilder().setId("orders.7").build(), ErrorCode.NOT_FOUND, "orders.7");
         String owner = fleet.shard("s0000").getOwnerNodeId();
         String other = owner.equals("a") ? "b" : "a";
         String id = plan(move("s0000", other));
-        refused(create(move("s0001", "a")), ErrorCode.PRECONDITION_FAILED, "open plan " + id);
+        refused(create(move("s0001", "a")), ErrorCode.PRECONDITION_FAILED, "unfinished plan " + id);
         registry.mutate(Make.assign(ShardFleet.NS, "s0000", other));
         refused(
                 ApproveRebalancePlanRequest.newBuilder().setId(id).build(),
@@ -396,17 +396,17 @@ class RebalancingTest {
         refused(
                 policyRequest(RebalancePolicy.newBuilder().putScorerWeights("lod", 1)),
                 ErrorCode.INVALID_REQUEST,
-                "unknown scorer: 'lod'");
+                "unknown scorer 'lod'");
         refused(
                 policyRequest(RebalancePolicy.newBuilder()
                         .addWindows(MaintenanceWindow.newBuilder().setStart("25:00"))),
                 ErrorCode.INVALID_REQUEST,
-                "not a time: '25:00'");
+                "invalid start time '25:00'");
         refused(
                 policyRequest(RebalancePolicy.newBuilder().setPeerSelector("tier=a")),
                 ErrorCode.INVALID_REQUEST,
-                "set owners to PEERS");
-        refused(policyRequest(RebalancePolicy.newBuilder().addPeerRoles("a")), ErrorCode.INVALID_REQUEST, "roles out");
+                "Set owners to PEERS");
+        refused(policyRequest(RebalancePolicy.newBuilder().addPeerRoles("a")), ErrorCode.INVALID_REQUEST, "peerRoles is set");
     }
 
     @Test

@@ -137,7 +137,7 @@ class ServicesTest {
                                 .setName("orders")
                                 .build())
                         .getMessage())
-                .contains("no service and no role");
+                .contains("no service or peer role");
         given(
                 peer("a").setHealth(PeerHealth.newBuilder().setErrorRate(0.5)),
                 peer("b"),
@@ -151,7 +151,7 @@ class ServicesTest {
         assertThat(findings()).isEmpty();
 
         given(Make.cordon("a"), Make.cordon("b"));
-        assertThat(findings()).containsExactly("no peer takes its calls (cordoned: 3, draining: 1)");
+        assertThat(findings()).containsExactly("no peer can receive calls (cordoned: 3, draining: 1)");
     }
 
     @Test
@@ -159,7 +159,7 @@ class ServicesTest {
         given(peer("a"), peer("b"), leave("a", DownReasons.STOPPED));
         given(leave("b", DownReasons.of(DownReason.DOWN_REASON_CHECK_FAILED, "status 503")));
 
-        assertThat(findings()).containsExactly("no peer takes its calls (check failed: 1)");
+        assertThat(findings()).containsExactly("no peer can receive calls (check failed: 1)");
         assertThat(resolve("", "").toString()).contains("CHECK_FAILED").doesNotContain("status 503");
 
         given(Make.deregister("b"));
@@ -216,9 +216,9 @@ class ServicesTest {
                 peer("e", "grpc", "host:80"));
         assertThat(findings())
                 .containsExactly(
-                        "left out, address cannot be called: c",
-                        "left out, address of another peer: b",
-                        "left out, no grpc, http2, http, https or tcp endpoint: d",
+                        "excluded, address cannot be called: c",
+                        "excluded, address of another peer: b",
+                        "excluded, no grpc, http2, http, https or tcp endpoint: d",
                         "only in SRV records, as xDS and A records need an IP address: e");
 
         given(Make.leave("a", 0), orders().setPort(81));
@@ -330,8 +330,8 @@ class ServicesTest {
                 Make.shard("n", "s", "a"));
         assertThat(findings())
                 .containsExactly(
-                        "left out, in no subset: b",
-                        "several subsets match, and the first counts: a",
+                        "excluded, in no subset: b",
+                        "peers that match several subsets, of which the first is used: a",
                         "subsets without endpoints, whose share goes to the others: canary",
                         "shards that no endpoint of the service holds: s");
     }

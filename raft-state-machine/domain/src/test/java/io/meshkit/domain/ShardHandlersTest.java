@@ -61,14 +61,14 @@ class ShardHandlersTest {
                                 .setExpectedOwnerEpoch(1)
                                 .build(),
                         STALE_FENCING_TOKEN,
-                        "is 0, not 1"),
+                        "is 0, but the request expected 1"),
                 Refusal.of(
                         "upsert: old epoch",
                         Make.shard("ns", "s", "q").toBuilder()
                                 .setExpectedOwnerEpoch(1)
                                 .build(),
                         STALE_FENCING_TOKEN,
-                        "is 2, not 1",
+                        "is 2, but the request expected 1",
                         P,
                         Q,
                         S,
@@ -79,7 +79,7 @@ class ShardHandlersTest {
                         NOT_FOUND,
                         "shard ns/s"),
                 Refusal.of("assign: missing", Make.assign("ns", "s", ""), NOT_FOUND, "shard ns/s does not exist"),
-                Refusal.of("assign: unknown owner", Make.assign("ns", "s", "x"), PRECONDITION_FAILED, "register", P, S),
+                Refusal.of("assign: unknown owner", Make.assign("ns", "s", "x"), PRECONDITION_FAILED, "Register the peer", P, S),
                 Refusal.of(
                         "assign: draining owner",
                         Make.assign("ns", "s", "q"),
@@ -95,7 +95,7 @@ class ShardHandlersTest {
                                 .setExpectedOwnerEpoch(1)
                                 .build(),
                         STALE_FENCING_TOKEN,
-                        "is 2, not 1",
+                        "is 2, but the request expected 1",
                         P,
                         Q,
                         S,
@@ -118,7 +118,7 @@ class ShardHandlersTest {
                                 .setExpectedOwnerEpoch(5)
                                 .build(),
                         STALE_FENCING_TOKEN,
-                        "is 1, not 5",
+                        "is 1, but the request expected 5",
                         P,
                         S),
                 Refusal.of("delete: missing", Make.deleteShard("ns", "s"), NOT_FOUND, "shard ns/s"));

@@ -49,7 +49,7 @@ public class TransactHandlerTest {
                         "etag of its own",
                         Registry.with(transact(Make.register("a")), o -> o.setIfMatch("*")),
                         INVALID_REQUEST,
-                        "in its operations"),
+                        "on its individual operations"),
                 Refusal.of(
                         "malformed operation",
                         transact(Make.register("a"), Make.register("")),

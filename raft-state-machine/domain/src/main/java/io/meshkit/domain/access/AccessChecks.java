@@ -1,7 +1,7 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.LabelSelector;
@@ -22,10 +22,7 @@ public final class AccessChecks {
     private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:/+=-]{0,255}");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:/+=*-]{0,255}");
     private static final Pattern RPC_NAME = Pattern.compile("[A-Z][A-Za-z0-9]{0,63}");
-    private static final String BUILT_IN_ROLE_PREFIX = "mesh.";
-    private static final String PRINCIPAL_HINT =
-            "1–256 of A–Z a–z 0–9 . _ @ : / + = -, starting with a letter or digit, and not with "
-                    + String.join(" or ", Caller.RESERVED);
+    static final String BUILT_IN_ROLE_PREFIX = "mesh.";
 
     private AccessChecks() {}
 
@@ -40,15 +37,12 @@ public final class AccessChecks {
     }
 
     static void checkPrincipal(String field, String principal, Check check) {
-        check.that(isPrincipal(principal), field, "not a principal: " + Check.quote(principal), PRINCIPAL_HINT);
+        check.that(isPrincipal(principal), () -> AccessErrors.invalidPrincipal(field, principal));
     }
 
     static void checkGroup(String field, String group, Check check) {
         check.that(
-                isGroup(group),
-                field,
-                "not a group: " + Check.quote(group),
-                "1–256 of A–Z a–z 0–9 . _ @ : / + = * -, starting with a letter or digit");
+                isGroup(group), () -> AccessErrors.invalidGroup(field, group));
     }
 
     /** Checks a list of group names. Every valid principal name is also a valid group name. */
@@ -64,26 +58,17 @@ public final class AccessChecks {
                 field,
                 verbs.size(),
                 i -> check.that(
-                        RPC_NAME.matcher(verbs.get(i)).matches(),
-                        field + "[" + i + "]",
-                        "not a verb: " + Check.quote(verbs.get(i)),
-                        "as in the contract, for example CordonPeer"));
+                        RPC_NAME.matcher(verbs.get(i)).matches(), () -> AccessErrors.invalidVerb(field + "[" + i + "]", verbs.get(i))));
     }
 
     static void checkRole(Role role, Check check) {
         check.id("role.name", role.getName())
                 .that(
-                        !role.getName().startsWith(BUILT_IN_ROLE_PREFIX),
-                        "role.name",
-                        role.getName() + " is the name of a built-in role",
-                        "a name that does not begin with " + BUILT_IN_ROLE_PREFIX)
+                        !role.getName().startsWith(BUILT_IN_ROLE_PREFIX), () -> AccessErrors.reservedRoleName(role))
                 .meta("role.meta", role.getMeta())
                 .text("role.description", role.getDescription())
                 .that(
-                        role.getPermissionsCount() > 0,
-                        "role.permissions",
-                        "the role permits nothing",
-                        "name at least one permission")
+                        role.getPermissionsCount() > 0, AccessErrors::roleWithoutPermissions)
                 .atMost(DomainLimits.PERMISSIONS_MAX, role.getPermissionsCount(), "role.permissions", "elements");
         for (int i = 0; i < role.getPermissionsCount() && check.isClean(); i++) {
             Permission permission = role.getPermissions(i);
@@ -109,16 +94,13 @@ public final class AccessChecks {
             case PRINCIPAL -> checkPrincipal("binding.principal", binding.getPrincipal(), check);
             case GROUP -> checkGroup("binding.group", binding.getGroup(), check);
             case SUBJECT_NOT_SET ->
-                check.that(false, "binding.principal", "the binding has no subject", "name a principal or a group");
+                check.fail(AccessErrors.bindingWithoutSubject());
         }
         // Checks that a binding has lock names if and only if it has the built-in role for locks.
         LockRole.check(binding, check);
         check.id("binding.role", binding.getRole())
                 .that(
-                        !binding.getRole().startsWith(BUILT_IN_ROLE_PREFIX) || hasBuiltInRole(binding),
-                        "binding.role",
-                        "there is no built-in role " + Check.quote(binding.getRole()),
-                        "mesh.observe, mesh.read, mesh.operate, mesh.admin, or a role of your own")
+                        !binding.getRole().startsWith(BUILT_IN_ROLE_PREFIX) || hasBuiltInRole(binding), () -> AccessErrors.unknownBuiltInRole(binding))
                 .ids("binding.namespaces", binding.getNamespacesList())
                 .ids("binding.clusters", binding.getClustersList())
                 .ids("binding.peerRoles", binding.getPeerRolesList())

@@ -1,13 +1,11 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authority;
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import java.util.LinkedHashMap;
@@ -62,11 +60,7 @@ public final class AccessGate implements EntryApplier.AuthoritySource {
             // Only client RPCs have a rule. An operation without one is internal, and is allowed (null means no error).
             return RpcRule.of(operation) == null
                     ? null
-                    : Errors.of(
-                            ErrorCode.FORBIDDEN,
-                            "the registry itself does not ask for "
-                                    + operation.getDescriptorForType().getName(),
-                            "authenticate as somebody");
+                    : AccessErrors.callerRequired(operation);
         }
 
         @Override

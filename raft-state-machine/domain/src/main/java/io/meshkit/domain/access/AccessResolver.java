@@ -43,7 +43,7 @@ public final class AccessResolver {
         Scope scopeMax = orAdmin(caller.credential().getScopeMax());
         if (caller.credential().getMethod().isEmpty()) {
             // The command does not record the caller's authentication method.
-            return Grants.invalid(caller, "the command says nothing of what its sender authenticated by");
+            return Grants.invalid(caller, "the request does not record how its caller was authenticated");
         }
         if (caller.credential().getMethod().equals(Caller.TOKEN_METHOD)) {
             AccessToken token = token(view, caller);
@@ -107,7 +107,7 @@ public final class AccessResolver {
         for (String id : IndexScans.names(view, indexPrefix)) {
             Binding binding = BINDING.get(view, BINDING.ref(id));
             if (binding == null) {
-                throw new StorageException("an index leads to the missing binding " + id);
+                throw new StorageException("the store is inconsistent: an index refers to the missing binding " + id);
             }
             // A binding of the lock role that names no locks must grant nothing, rather than all locks.
             if (LockRole.lacksLocks(binding)) {

@@ -1,5 +1,4 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
 import static io.meshkit.domain.access.BindingKind.BINDING;
 
@@ -7,6 +6,7 @@ import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.Cursor;
@@ -51,6 +51,18 @@ public final class AdminAccess {
             String token,
             @Nullable Binding addedBinding) {
         static final ProposedChange NOTHING = new ProposedChange("", "", "", null);
+
+        static ProposedChange replacingBinding(String id, @Nullable Binding replacement) {
+            return new ProposedChange(id, "", "", replacement);
+        }
+
+        static ProposedChange demotingRole(String name) {
+            return new ProposedChange("", name, "", null);
+        }
+
+        static ProposedChange revokingToken(String id) {
+            return new ProposedChange("", "", id, null);
+        }
     }
 
     /** Returns when the last admin access expires: Unix ms, {@link #NEVER_EXPIRES} or {@link #NONE}. */

@@ -10,7 +10,6 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.Bytes;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.BindingMutationResponse;
 import io.meshkit.v1.ErrorDetail;
@@ -70,11 +69,7 @@ public final class BindingHandlers {
         Binding binding = withId(request.getBinding());
         String role = binding.getRole();
         if (!AccessChecks.hasBuiltInRole(binding) && !ROLE.exists(context.view(), ROLE.ref(role))) {
-            return Decision.refuse(Errors.missingReference(
-                    "binding.role",
-                    "role",
-                    role,
-                    "put it first, or bind mesh.observe, mesh.read, mesh.operate, mesh.admin"));
+            return Decision.refuse(AccessErrors.roleNotFound(role));
         }
         boolean unchanged = existingBinding != null && BINDING.sameContent(existingBinding, binding);
         ErrorDetail refusal = null;

@@ -1,13 +1,11 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authority;
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.storage.StoreView;
@@ -107,10 +105,7 @@ public final class Grants implements Authority {
         if (invalidReason == null && timeMs < credentialExpiresAtMs) {
             return null;
         }
-        return Errors.of(
-                ErrorCode.UNAUTHENTICATED,
-                invalidReason == null ? "the credential of " + caller.principal() + " has expired" : invalidReason,
-                "authenticate anew");
+        return AccessErrors.invalidCredential(invalidReason, caller);
     }
 
     /** Returns an error unless the caller may use the RPC on at least some records. */
@@ -127,10 +122,7 @@ public final class Grants implements Authority {
                 return null;
             }
         }
-        return Errors.of(
-                ErrorCode.FORBIDDEN,
-                caller.principal() + " may not use " + rule.rpcName(),
-                "it needs scope " + RpcRule.scopeName(rule.scope()) + "; an administrator can grant it");
+        return AccessErrors.scopeMissing(caller, rule);
     }
 
     /** Returns an error unless the caller may use the RPC on all records. */
@@ -144,10 +136,7 @@ public final class Grants implements Authority {
                 return null;
             }
         }
-        return Errors.of(
-                ErrorCode.FORBIDDEN,
-                caller.principal() + " may use " + rule.rpcName() + " only where a binding allows it",
-                "its bindings are narrowed: name what they are narrowed to, or ask for one that holds everywhere");
+        return AccessErrors.limitedToSomeRecords(caller, rule);
     }
 
     /** Returns an error unless the caller may use the RPC on the target record. */
@@ -162,22 +151,19 @@ public final class Grants implements Authority {
                 return null;
             }
         }
-        return Errors.of(
-                ErrorCode.FORBIDDEN,
-                caller.principal() + " may not use " + rule.rpcName() + " on this record",
-                "none of its bindings covers the record");
+        return AccessErrors.recordNotCovered(caller, rule);
     }
 
     @Override
     public @Nullable ErrorDetail checkAccess(Message operation, long timeMs) {
         RpcRule rule = RpcRule.of(operation);
-        return rule == null ? internalOperationError(operation) : checkAccess(rule, timeMs);
+        return rule == null ? AccessErrors.internalOperation(caller, operation) : checkAccess(rule, timeMs);
     }
 
     @Override
     public @Nullable ErrorDetail checkAccessToAllRecords(Message operation, long timeMs) {
         RpcRule rule = RpcRule.of(operation);
-        return rule == null ? internalOperationError(operation) : checkAccessToAllRecords(rule, timeMs);
+        return rule == null ? AccessErrors.internalOperation(caller, operation) : checkAccessToAllRecords(rule, timeMs);
     }
 
     @Override
@@ -185,7 +171,7 @@ public final class Grants implements Authority {
             Message operation, RecordRef<T> ref, @Nullable T record, long timeMs) {
         RpcRule rule = RpcRule.of(operation);
         if (rule == null) {
-            return internalOperationError(operation);
+            return AccessErrors.internalOperation(caller, operation);
         }
         if (RpcRule.includes(unrestrictedScope, rule.scope())) {
             return checkCredential(timeMs);
@@ -198,7 +184,7 @@ public final class Grants implements Authority {
             Message operation, RecordRef<T> ref, @Nullable T record, long timeMs) {
         RpcRule rule = RpcRule.of(operation);
         if (rule == null) {
-            return internalOperationError(operation);
+            return AccessErrors.internalOperation(caller, operation);
         }
         return checkAccessToSystemRecord(rule, ref, record, timeMs);
     }
@@ -208,11 +194,7 @@ public final class Grants implements Authority {
             RpcRule rule, RecordRef<T> ref, @Nullable T record, long timeMs) {
         return checkAccess(rule.withScope(Scope.SCOPE_ADMIN), ref, record, timeMs) == null
                 ? null
-                : Errors.of(
-                        ErrorCode.FORBIDDEN,
-                        caller.principal() + " may not use " + rule.rpcName() + " on "
-                                + ref.kind().name() + " " + ref.name() + ": the registry itself obeys it",
-                        "it needs scope " + RpcRule.scopeName(Scope.SCOPE_ADMIN) + "; an administrator can change it");
+                : AccessErrors.systemRecord(caller, rule, ref);
     }
 
     @Override
@@ -287,10 +269,7 @@ public final class Grants implements Authority {
         ErrorDetail error = checkAccess(rule, timeMs);
         return error != null
                 ? error
-                : Errors.of(
-                        ErrorCode.FORBIDDEN,
-                        caller.principal() + " may not use " + rule.rpcName() + " on this record",
-                        "none of its bindings covers the record");
+                : AccessErrors.recordNotCovered(caller, rule);
     }
 
     /** Returns true if the request's own filter limits the response to records that the caller's bindings cover. */
@@ -322,14 +301,5 @@ public final class Grants implements Authority {
                 .sorted(Comparator.comparing(Grant::binding))
                 .map(Grant::toHeldRight)
                 .toList();
-    }
-
-    /** Returns the error for an operation without a rule: an internal command that only the Raft leader may propose. */
-    private ErrorDetail internalOperationError(Message operation) {
-        return Errors.of(
-                ErrorCode.FORBIDDEN,
-                caller.principal() + " may not ask for "
-                        + operation.getDescriptorForType().getName(),
-                "only the registry itself does");
     }
 }

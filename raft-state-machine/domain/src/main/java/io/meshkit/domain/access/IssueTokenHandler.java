@@ -1,5 +1,4 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.records.TokenBatches;
 
 import static io.meshkit.domain.access.TokenKind.TOKEN;
 
@@ -8,9 +7,9 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
+import io.meshkit.domain.records.TokenBatches;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.ErrorDetail;
@@ -61,8 +60,7 @@ final class IssueTokenHandler extends RecordHandlerWrapper<IssueTokenRequest, Ac
     private static Decision<AccessToken> issue(
             CommandContext context, IssueTokenRequest request, @Nullable AccessToken existingToken) {
         if (existingToken != null) {
-            return Decision.refuse(Errors.alreadyExists(
-                    "token", existingToken.getId(), existingToken.getMeta().getModRevision(), "try again"));
+            return Decision.refuse(AccessErrors.tokenExists(existingToken));
         }
         // Tokens that share a batch id can be revoked together, so the size of a batch is limited.
         ErrorDetail batchFullError = TokenBatches.checkNotFull(

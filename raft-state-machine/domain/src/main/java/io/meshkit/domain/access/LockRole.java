@@ -42,14 +42,8 @@ final class LockRole {
 
     static void check(Binding binding, Check check) {
         check.that(
-                        !lacksLocks(binding),
-                        "binding.locks",
-                        "a binding of the role " + NAME + " names no locks",
-                        "name its locks; an export by release 0.3.0 leaves them out, so export with a newer CLI")
+                        !lacksLocks(binding), AccessErrors::lockRoleWithoutLocks)
                 .that(
-                        isBoundBy(binding) || binding.getLocksCount() == 0,
-                        "binding.role",
-                        "a binding that is limited to locks needs the role " + NAME,
-                        "bind " + NAME + ", and limit its verbs if it should allow less");
+                        isBoundBy(binding) || binding.getLocksCount() == 0, AccessErrors::locksWithoutLockRole);
     }
 }

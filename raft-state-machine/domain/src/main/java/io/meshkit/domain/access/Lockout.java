@@ -3,12 +3,10 @@ package io.meshkit.domain.access;
 import io.meshkit.domain.access.AdminAccess.ProposedChange;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Role;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +17,6 @@ final class Lockout {
     /** Admin access must last at least this long after a change, so that an operator has time to renew it. */
     static final long MIN_REMAINING_ADMIN_ACCESS_MS = 7L * 24 * 3_600 * 1_000;
 
-    private static final String HINT = "grant mesh.admin to somebody else first, or say force";
 
     private Lockout() {}
 
@@ -32,13 +29,11 @@ final class Lockout {
         if (!AdminAccess.grantsFullAdmin(before, AccessResolver.permissions(context.view(), before.getRole()))) {
             return null;
         }
-        // A ProposedChange is a hypothetical change: (removed binding, role that loses admin, removed token, added
-        // binding). Empty strings and null mean "none".
         boolean stillGrantsAdmin = after != null
                 && AdminAccess.grantsFullAdmin(after, AccessResolver.permissions(context.view(), after.getRole()));
         return checkAdminRemains(
                 context,
-                new ProposedChange(before.getId(), "", "", stillGrantsAdmin ? after : null),
+                ProposedChange.replacingBinding(before.getId(), stillGrantsAdmin ? after : null),
                 "binding " + before.getId());
     }
 
@@ -47,14 +42,14 @@ final class Lockout {
         return AdminAccess.grantsFullAdmin(before.getPermissionsList())
                         && !AdminAccess.grantsFullAdmin(after.getPermissionsList())
                 ? checkAdminRemains(
-                        context, new ProposedChange("", before.getName(), "", null), "role " + before.getName())
+                        context, ProposedChange.demotingRole(before.getName()), "role " + before.getName())
                 : null;
     }
 
     /** Returns an error if revoking the token would cause a lockout, otherwise null. */
     static @Nullable ErrorDetail checkTokenRevocation(CommandContext context, AccessToken token) {
         return AdminAccess.isUnrestricted(token)
-                ? checkAdminExpiry(context, new ProposedChange("", "", token.getId(), null), "token " + token.getId())
+                ? checkAdminExpiry(context, ProposedChange.revokingToken(token.getId()), "token " + token.getId())
                 : null;
     }
 
@@ -62,8 +57,7 @@ final class Lockout {
     private static @Nullable ErrorDetail checkAdminRemains(
             CommandContext context, ProposedChange change, String recordDescription) {
         return AdminAccess.adminBindings(context.view(), change).isEmpty()
-                ? Errors.precondition(
-                        recordDescription + " is the last by which somebody can administer the registry", HINT)
+                ? AccessErrors.lastAdminGrant(recordDescription)
                 : checkAdminExpiry(context, change, recordDescription);
     }
 
@@ -86,13 +80,6 @@ final class Lockout {
         if (after >= Math.min(before, context.timeMs() + MIN_REMAINING_ADMIN_ACCESS_MS)) {
             return null;
         }
-        return Errors.precondition(
-                after == AdminAccess.NONE
-                        ? "without " + recordDescription
-                                + " nobody has a credential by which to administer the registry"
-                        : "without " + recordDescription + " nobody can administer the registry after "
-                                + Instant.ofEpochMilli(after),
-                "first issue an administrator's token that lives for more than a week, or bind mesh.admin to the SPIFFE id"
-                        + " of a client certificate; or say force");
+        return AccessErrors.adminAccessWouldEnd(recordDescription, after);
     }
 }

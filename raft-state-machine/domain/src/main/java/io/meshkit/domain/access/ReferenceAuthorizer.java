@@ -1,5 +1,4 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
@@ -9,17 +8,16 @@ import static io.meshkit.domain.services.ServiceKind.SERVICE;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.leadership.Fencing;
-import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.services.ServiceSelector;
+import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.shards.ShardKind;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.storage.Cursor;
@@ -321,17 +319,7 @@ final class ReferenceAuthorizer {
     private void recordFirstError(String field, String recordsDescription, List<RpcRule> rules) {
         firstError = Objects.requireNonNullElseGet(
                 firstError,
-                () -> Errors.ofField(
-                        ErrorCode.FORBIDDEN,
-                        field,
-                        field + " refers to " + recordsDescription + ", for which "
-                                + grants.caller().principal() + " lacks the right",
-                        "an administrator can grant one of these RPCs on what it refers to: "
-                                + String.join(
-                                        ", ",
-                                        withRequestRule(rules)
-                                                .map(RpcRule::rpcName)
-                                                .toList())));
+                () -> AccessErrors.referenceForbidden(field, recordsDescription, grants.caller(), withRequestRule(rules).map(RpcRule::rpcName).toList()));
     }
 
     private static RpcRule readRule(String rpcName) {

@@ -6,7 +6,6 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.RenewTokenRequest;
@@ -33,14 +32,10 @@ final class RenewTokenHandler extends AbstractCommandHandler<RenewTokenRequest> 
     public Reply decide(CommandContext context, RenewTokenRequest request) {
         AccessToken token = AccessResolver.token(context.view(), context.caller());
         if (token == null) {
-            return new Reply.Rejected(Errors.precondition(
-                    "the caller's credential is not a token that the registry has issued",
-                    "renew a workload certificate with omnirelay mesh bootstrap renew, and a JWT at its issuer"));
+            return new Reply.Rejected(AccessErrors.credentialIsNotAToken());
         }
         if (!token.hasRenewalPeriod()) {
-            return new Reply.Rejected(Errors.precondition(
-                    "the caller's token is not renewable",
-                    "an administrator can change that: omnirelay mesh access tokens make-renewable ID"));
+            return new Reply.Rejected(AccessErrors.tokenNotRenewable());
         }
         long periodMs = Times.ms(token.getRenewalPeriod());
         long expiresAtMs = context.timeMs() + periodMs;
@@ -56,7 +51,7 @@ final class RenewTokenHandler extends AbstractCommandHandler<RenewTokenRequest> 
         // The response has no etag. The token's revision is reported if nothing changed.
         return new Reply.Accepted(
                 TokenMutationResponse.newBuilder().setToken(storedToken),
-                "",
+                Reply.NO_ETAG,
                 storedToken.getMeta().getModRevision());
     }
 }

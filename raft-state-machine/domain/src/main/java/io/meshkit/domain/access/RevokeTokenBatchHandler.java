@@ -45,9 +45,7 @@ final class RevokeTokenBatchHandler extends AbstractCommandHandler<RevokeTokenBa
             }
             revokedCount++;
         }
-        // The response is about no single record, so its etag is empty. The last argument, the current revision, is
-        // reported if nothing was revoked.
-        return new Reply.Accepted(
-                RevokeTokenBatchResponse.newBuilder().setRevoked(revokedCount), "", context.nextRevision() - 1);
+        return Reply.Accepted.atCurrentRevision(
+                RevokeTokenBatchResponse.newBuilder().setRevoked(revokedCount), context);
     }
 }

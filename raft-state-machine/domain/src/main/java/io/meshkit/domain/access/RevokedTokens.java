@@ -52,8 +52,7 @@ public final class RevokedTokens {
                 }
             }
         }
-        // Putting null deletes the row.
-        expiredIds.forEach(expiredId -> context.putMeta(key(expiredId), null));
+        expiredIds.forEach(expiredId -> context.deleteMeta(key(expiredId)));
         context.putMeta(
                 key(id),
                 RevokedToken.newBuilder().setId(id).setExpiresAtMs(expiresAtMs).build());

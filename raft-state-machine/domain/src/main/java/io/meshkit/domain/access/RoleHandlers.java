@@ -7,7 +7,6 @@ import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.rows.IndexScans;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.DeleteRoleRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PutRoleRequest;
@@ -53,8 +52,6 @@ public final class RoleHandlers {
         int bindingCount = IndexScans.count(context.view(), BindingKind.byRolePrefix(current.getName()));
         return bindingCount == 0
                 ? Decision.remove()
-                : Decision.refuse(Errors.precondition(
-                        "role " + current.getName() + " is bound " + IndexScans.formatCount(bindingCount) + " times",
-                        "revoke its bindings first"));
+                : Decision.refuse(AccessErrors.roleInUse(current, bindingCount));
     }
 }

@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.records.UpkeepHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.RecordAuthoritiesRequest;
@@ -48,7 +49,7 @@ public final class SystemHandlers {
     }
 
     private static void checkSeed(SeedAccessRequest request, Check check) {
-        check.that(request.getBindingsCount() > 0, "bindings", "there are no bindings", "name an administrator");
+        check.that(request.getBindingsCount() > 0, () -> Errors.emptyList("bindings"));
         for (int i = 0; i < request.getBindingsCount() && check.isClean(); i++) {
             AccessChecks.checkBinding(request.getBindings(i), check);
         }
@@ -99,17 +100,18 @@ public final class SystemHandlers {
     }
 
     private static void checkTokenUses(RecordTokenUseRequest request, Check check) {
-        check.that(request.getUsesCount() > 0, "uses", "there are no uses", "name at least one token")
+        check.that(request.getUsesCount() > 0, () -> Errors.emptyList("uses"))
                 .atMost(DomainLimits.TOKEN_USES_PER_COMMAND_MAX, request.getUsesCount(), "uses", "elements");
         for (int i = 0; i < request.getUsesCount() && check.isClean(); i++) {
             long agoMs = request.getUses(i).getAgoMs();
-            check.id("uses[" + i + "].tokenId", request.getUses(i).getTokenId())
-                    .that(agoMs >= 0, "uses[" + i + "].agoMs", "it is " + agoMs, "a time ≥ 0");
+            String field = "uses[" + i + "]";
+            check.id(field + ".tokenId", request.getUses(i).getTokenId())
+                    .that(agoMs >= 0, () -> Errors.negative(field + ".agoMs", agoMs));
         }
     }
 
     private static void checkDenials(RecordDenialsRequest request, Check check) {
-        check.that(request.getAttemptsCount() > 0, "attempts", "there are no attempts", "name at least one")
+        check.that(request.getAttemptsCount() > 0, () -> Errors.emptyList("attempts"))
                 .atMost(DomainLimits.DENIALS_PER_COMMAND_MAX, request.getAttemptsCount(), "attempts", "elements");
         for (int i = 0; i < request.getAttemptsCount() && check.isClean(); i++) {
             DeniedAttempt attempt = request.getAttempts(i);
@@ -120,7 +122,7 @@ public final class SystemHandlers {
                     .text(field + "code", attempt.getCode())
                     .text(field + "message", attempt.getMessage(), DomainLimits.DENIAL_MESSAGE_BYTES_MAX)
                     .text(field + "node", attempt.getNode())
-                    .that(attempt.getCount() > 0, field + "count", "no attempt", "a count ≥ 1");
+                    .that(attempt.getCount() > 0, () -> Errors.notPositive(field + "count", attempt.getCount()));
         }
     }
 }

@@ -8,7 +8,6 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.ErrorDetail;
@@ -59,12 +58,11 @@ public final class TokenHandlers {
 
     private static Decision<AccessToken> makeRenewable(
             CommandContext context, MakeTokenRenewableRequest request, AccessToken storedToken) {
-        String tokenDescription = "token " + storedToken.getId();
         if (!storedToken.hasExpiresAt()) {
-            return Decision.refuse(Errors.precondition(tokenDescription + " does not expire", "it needs no renewal"));
+            return Decision.refuse(AccessErrors.tokenNeverExpires(storedToken));
         }
         if (Times.unixMs(storedToken.getExpiresAt()) <= context.timeMs()) {
-            return Decision.refuse(Errors.precondition(tokenDescription + " has expired", "issue another token"));
+            return Decision.refuse(AccessErrors.tokenExpired(storedToken));
         }
         long periodMs =
                 request.hasRenewalPeriod() ? Times.ms(request.getRenewalPeriod()) : TokenKind.lifetimeMs(storedToken);
@@ -73,11 +71,10 @@ public final class TokenHandlers {
             // would undo a reduction.
             return periodMs == Times.ms(storedToken.getRenewalPeriod())
                     ? Decision.put(storedToken)
-                    : Decision.refuse(Errors.precondition(
-                            tokenDescription + " is already renewable with another period", "issue another token"));
+                    : Decision.refuse(AccessErrors.renewalPeriodDiffers(storedToken));
         }
         // Making a token renewable is as sensitive as issuing one, so the approval policies of IssueToken apply.
-        context.applyPoliciesOf("IssueToken", "");
+        context.applyPoliciesOf("IssueToken");
         return Decision.put(storedToken.toBuilder()
                 .setRenewalPeriod(Times.duration(periodMs))
                 .build());

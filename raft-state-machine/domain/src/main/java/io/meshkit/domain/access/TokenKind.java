@@ -122,7 +122,7 @@ public final class TokenKind extends AbstractRecordKind<AccessToken> {
             @Nullable AccessToken after) {
         if (after == null) {
             SECRETS.remove(context, ref.name());
-            context.putMeta(useKey(ref.name()), null);
+            context.deleteMeta(useKey(ref.name()));
             // If tokens are shared between regions, leave a tombstone so that replication cannot bring this one back.
             // If the caller is the system, the removal came from another region and the replication code writes the
             // tombstone.

@@ -2,8 +2,6 @@ package io.meshkit.domain.audit;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KeptRevisions;
@@ -69,19 +67,13 @@ public final class AuditQueries {
 
     private static QueryResult get(StoreView view, GetAuditEntryRequest request, Check check) {
         long revision = request.getRevision();
-        check.that(revision > 0, "revision", "revision is " + revision, "a revision ≥ 1");
+        check.that(revision > 0, () -> Errors.notPositive("revision", revision));
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
         StateRow state = StateRows.read(view);
         if (revision < oldestRetainedRevision(state)) {
-            return new QueryResult.Refused(RegistryException.detail(
-                            ErrorCode.COMPACTED,
-                            "audit entry " + revision + " is no longer kept",
-                            "the oldest kept is " + oldestRetainedRevision(state))
-                    .setCurrentRevision(state.getRevision())
-                    .setLowWatermarkRevision(oldestRetainedRevision(state))
-                    .build());
+            return new QueryResult.Refused(AuditErrors.entryCompacted(revision, oldestRetainedRevision(state), state));
         }
         AuditEntry entry = Journal.get(view, revision);
         return entry == null
@@ -157,18 +149,12 @@ public final class AuditQueries {
         long to = request.getToRevision();
         AuditTimes.check(request, check);
         check.that(
-                        request.getKind().isEmpty() || KINDS.contains(request.getKind()),
-                        "kind",
-                        "unknown kind " + Check.quote(request.getKind()),
-                        String.join(", ", KINDS))
+                        request.getKind().isEmpty() || KINDS.contains(request.getKind()), () -> Errors.unknownValue("kind", "kind", request.getKind(), KINDS))
                 .that(
-                        request.getName().isEmpty() || !request.getKind().isEmpty(),
-                        "name",
-                        "a name without a kind",
-                        "name the kind too")
-                .that(from >= 0, "fromRevision", "from revision is " + from, "a revision ≥ 1, or 0")
-                .that(to >= 0, "toRevision", "to revision is " + to, "a revision ≥ 1, or 0")
-                .that(to == 0 || from <= to, "toRevision", from + " comes after " + to, "from ≤ to")
+                        request.getName().isEmpty() || !request.getKind().isEmpty(), AuditErrors::nameWithoutKind)
+                .that(from >= 0, () -> Errors.negative("fromRevision", from))
+                .that(to >= 0, () -> Errors.negative("toRevision", to))
+                .that(to == 0 || from <= to, () -> Errors.reversedRevisions("toRevision", from, to))
                 .knownOrUnset("outcome", request.getOutcome())
                 .text("name", request.getName(), 2 * DomainLimits.ID_MAX + 1)
                 .text("requestId", request.getRequestId(), DomainLimits.REQUEST_ID_MAX);

@@ -31,10 +31,7 @@ final class AuditTimes {
         checkTimestamp("since", request.getSince(), check);
         checkTimestamp("until", request.getUntil(), check);
         check.that(
-                !request.hasSince() || !request.hasUntil() || compare(request.getSince(), request.getUntil()) <= 0,
-                "until",
-                "until is before since",
-                "since ≤ until");
+                !request.hasSince() || !request.hasUntil() || compare(request.getSince(), request.getUntil()) <= 0, AuditErrors::reversedTimes);
     }
 
     private static void checkTimestamp(String field, Timestamp time, Check check) {
@@ -42,7 +39,7 @@ final class AuditTimes {
                 && time.getSeconds() <= SECONDS_MAX
                 && time.getNanos() >= 0
                 && time.getNanos() <= 999_999_999;
-        check.that(isValid, field, field + " is no time from 1970 to 9999", "for example 2027-01-31T12:00:00Z");
+        check.that(isValid, () -> AuditErrors.invalidTime(field));
     }
 
     /** Returns the revisions in the time range of the request, up to the view's newest revision. */
@@ -66,7 +63,7 @@ final class AuditTimes {
             AuditEntry entry = Journal.get(view, retainedRevisions.revisionAt(middle));
             if (entry == null) {
                 throw new StorageException(
-                        "the audit history has no entry of revision " + retainedRevisions.revisionAt(middle));
+                        "the store is inconsistent: the audit history has no entry for revision " + retainedRevisions.revisionAt(middle));
             }
             if (compare(LogTime.effectiveTime(state, entry), time) < 0) {
                 low = middle + 1;

@@ -1,10 +1,8 @@
 package io.meshkit.domain.bootstrap;
 
 import com.google.protobuf.Duration;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +36,7 @@ record CertificateLifetime(
     @Nullable
     ErrorDetail checkAllowed() {
         if (requestedLifetime != null && Times.ms(requestedLifetime) > tokenMaxMs) {
-            return Errors.ofField(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    FIELD,
-                    "lifetime is " + Times.ms(requestedLifetime) + " ms, " + tokenLimitPhrase + " " + tokenMaxMs,
-                    "ask for less, or leave it out");
+            return BootstrapErrors.lifetimeTooLong(Times.ms(requestedLifetime), tokenLimitPhrase, tokenMaxMs);
         }
         ErrorDetail noPolicyError = limits.checkPolicyMatches();
         return noPolicyError == null && requestedLifetime != null && Times.ms(requestedLifetime) > maxMs()

@@ -5,7 +5,6 @@ import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LogTime;
@@ -39,21 +38,15 @@ final class Certificates {
     /** Validates the serial number and key hash, which the node that received the request fills in. */
     static void checkGeneratedFields(String serial, ByteString publicKeySha256, Check check) {
         check.that(
-                        isSerial(serial),
-                        "serial",
-                        "not a serial number: " + Check.quote(serial),
-                        "the node that receives the request makes it")
+                        isSerial(serial), () -> BootstrapErrors.invalidSerial("serial", serial))
                 .that(
-                        publicKeySha256.size() == SHA256_BYTES,
-                        "publicKeySha256",
-                        "the public key's hash has " + publicKeySha256.size() + " bytes",
-                        "the node that receives the request makes it");
+                        publicKeySha256.size() == SHA256_BYTES, () -> Errors.invalidGeneratedHash("publicKeySha256", publicKeySha256));
     }
 
     /** Returns an error if the serial number is taken or a certificate limit is reached, otherwise null. */
     static @Nullable ErrorDetail checkIssuable(CommandContext context, String serial, String spiffeId) {
         if (CERTIFICATE.exists(context.view(), CERTIFICATE.ref(serial))) {
-            return Errors.of(ErrorCode.ALREADY_EXISTS, "certificate " + serial + " exists already", "try again");
+            return BootstrapErrors.certificateExists(serial);
         }
         // From the feature level (cluster-wide version) AUTHORITIES on, quorum members have their own limit.
         int maxValidPerIdentity =
@@ -61,18 +54,12 @@ final class Certificates {
                         ? DomainLimits.CERTIFICATES_PER_MEMBER_MAX
                         : DomainLimits.CERTIFICATES_PER_IDENTITY_MAX;
         if (validCertificates(context, spiffeId).size() >= maxValidPerIdentity) {
-            return Errors.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    spiffeId + " has " + maxValidPerIdentity + " good certificates already",
-                    "use one of them, wait until some have expired, or have them revoked");
+            return BootstrapErrors.tooManyCertificatesForIdentity(spiffeId, maxValidPerIdentity);
         }
         long countMax = CERTIFICATE.countMax(context.limits());
         return context.count(CERTIFICATE) < countMax
                 ? null
-                : Errors.of(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "there are " + countMax + " certificates already",
-                        "let some expire; shorter lifetimes keep fewer of them");
+                : BootstrapErrors.tooManyCertificates(countMax);
     }
 
     /** Stores a certificate that has passed {@link #checkIssuable}, removes some expired ones, and returns the response. */
@@ -80,10 +67,9 @@ final class Certificates {
         RecordRef<WorkloadCertificate> ref = CERTIFICATE.ref(certificate.getSerial());
         context.create(ref, certificate);
         removeExpired(context);
-        // The empty string means that the response has no etag.
         return new Reply.Accepted(
                 JoinResponse.newBuilder().setCertificate(CERTIFICATE.get(context.view(), ref)),
-                "",
+                Reply.NO_ETAG,
                 context.nextRevision());
     }
 

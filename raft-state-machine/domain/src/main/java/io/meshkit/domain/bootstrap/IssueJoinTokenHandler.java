@@ -2,14 +2,13 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.records.TokenBatches;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
+import io.meshkit.domain.records.TokenBatches;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * reaches the state machine.
  */
 final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenRequest, JoinToken> {
-    private static final int SHA256_BYTES = 32;
+    static final int SHA256_BYTES = 32;
 
     IssueJoinTokenHandler() {
         super(RecordHandler.creating(
@@ -72,10 +71,7 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
                 .optionalId("environment", request.getEnvironment())
                 .labels("labels", request.getLabelsMap())
                 .that(
-                        request.getUsesMax() >= 0 && request.getUsesMax() <= DomainLimits.JOIN_TOKEN_USES_MAX,
-                        "usesMax",
-                        "usesMax is " + request.getUsesMax(),
-                        "1–" + DomainLimits.JOIN_TOKEN_USES_MAX + ", or leave it out for 1")
+                        request.getUsesMax() >= 0 && request.getUsesMax() <= DomainLimits.JOIN_TOKEN_USES_MAX, () -> Errors.outOfRangeOrUnset("usesMax", request.getUsesMax(), DomainLimits.JOIN_TOKEN_USES_MAX))
                 .optionalId("batchId", request.getBatchId())
                 .text("description", request.getDescription())
                 .id("tokenId", request.getTokenId())
@@ -100,11 +96,7 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
                 .atMost(DomainLimits.ATTESTED_FACTS_MAX, expected.getFactsCount(), "expected.facts", "entries")
                 .that(
                         expected.getPublicKeySha256().isEmpty()
-                                || expected.getPublicKeySha256().size() == SHA256_BYTES,
-                        "expected.publicKeySha256",
-                        "a SHA-256 has " + SHA256_BYTES + " bytes, this one "
-                                + expected.getPublicKeySha256().size(),
-                        "the SHA-256 of the public key's SubjectPublicKeyInfo in DER");
+                                || expected.getPublicKeySha256().size() == SHA256_BYTES, () -> BootstrapErrors.invalidExpectedKeyHash(expected));
     }
 
     private static @Nullable ErrorDetail checkLimits(IssuingLimits limits, IssueJoinTokenRequest request) {
@@ -129,15 +121,10 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
     private static Decision<JoinToken> issue(
             CommandContext context, IssueJoinTokenRequest request, @Nullable JoinToken existingToken) {
         if (existingToken != null) {
-            return Decision.refuse(Errors.alreadyExists(
-                    "join token", existingToken.getId(), existingToken.getMeta().getModRevision(), "try again"));
+            return Decision.refuse(BootstrapErrors.tokenExists(existingToken));
         }
         if (Revocations.isBatchRevoked(context, request.getBatchId())) {
-            return Decision.refuse(Errors.ofField(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "batchId",
-                    "batch " + request.getBatchId() + " was revoked",
-                    "begin another batch"));
+            return Decision.refuse(BootstrapErrors.batchRevoked(request.getBatchId()));
         }
         ErrorDetail error = TokenBatches.checkNotFull(
                 context,

@@ -2,9 +2,7 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.IssuingPolicyKind.ISSUING_POLICY;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.IssuingPolicy;
@@ -69,10 +67,7 @@ final class IssuingLimits {
     ErrorDetail checkPolicyMatches() {
         return unrestricted || !matchingPolicies.isEmpty()
                 ? null
-                : Errors.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "no issuing policy covers " + description,
-                        "list the policies; an administrator can change them");
+                : BootstrapErrors.noIssuingPolicy(description);
     }
 
     /** Returns the longest certificate lifetime that the policies allow, at most {@code limitMs}. */
@@ -105,10 +100,6 @@ final class IssuingLimits {
 
     /** Returns the error for a request that exceeds what the policies allow. */
     ErrorDetail limitExceededError(String field, String requested, String allowed) {
-        return Errors.ofField(
-                ErrorCode.LIMIT_EXCEEDED,
-                field,
-                field + " is " + requested + ", the issuing policies allow " + allowed + " for " + description,
-                "ask for less, or leave it out");
+        return BootstrapErrors.policyLimitExceeded(field, requested, allowed, description);
     }
 }

@@ -7,6 +7,7 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.DeleteIssuingPolicyRequest;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.IssuingPolicyMutationResponse;
@@ -50,10 +51,7 @@ public final class IssuingPolicyHandlers {
                         i -> SpiffeIds.checkPolicyPattern(
                                 "issuingPolicy.spiffeIds[" + i + "]", policy.getSpiffeIds(i), check))
                 .that(
-                        policy.getTokenUsesMax() >= 0 && policy.getTokenUsesMax() <= DomainLimits.JOIN_TOKEN_USES_MAX,
-                        "issuingPolicy.tokenUsesMax",
-                        "tokenUsesMax is " + policy.getTokenUsesMax(),
-                        "1–" + DomainLimits.JOIN_TOKEN_USES_MAX + ", or leave it out")
+                        policy.getTokenUsesMax() >= 0 && policy.getTokenUsesMax() <= DomainLimits.JOIN_TOKEN_USES_MAX, () -> Errors.outOfRangeOrUnset("issuingPolicy.tokenUsesMax", policy.getTokenUsesMax(), DomainLimits.JOIN_TOKEN_USES_MAX))
                 .text("issuingPolicy.description", policy.getDescription());
         if (policy.hasTokenTtlMax()) {
             check.duration(

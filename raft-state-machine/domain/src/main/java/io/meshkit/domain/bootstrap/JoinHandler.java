@@ -2,14 +2,12 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ExpectedAttestation;
@@ -57,41 +55,26 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
     @Override
     public Reply decide(CommandContext context, JoinRequest request) {
         if (!context.caller().credential().getMethod().equals(Caller.JOIN_METHOD)) {
-            return new Reply.Rejected(Errors.of(
-                    ErrorCode.FORBIDDEN,
-                    context.principal() + " did not come with a join token",
-                    "send 'authorization: Bearer mkj_…' with a token of omnirelay mesh bootstrap issue-token"));
+            return new Reply.Rejected(BootstrapErrors.joinTokenRequired(context.principal()));
         }
         String tokenId = context.caller().credential().getId();
         JoinToken token = JOIN_TOKEN.get(context.view(), JOIN_TOKEN.ref(tokenId));
         if (token == null) {
             // A token's record is deleted a day after it expires.
-            return new Reply.Rejected(invalidToken(tokenId, "is not known: it has ended more than a day ago"));
+            return new Reply.Rejected(BootstrapErrors.invalidToken(tokenId, "does not exist; tokens are deleted a day after they expire"));
         }
         String invalidReason = invalidReason(token, context.timeMs());
         if (invalidReason != null) {
-            return new Reply.Rejected(invalidToken(tokenId, invalidReason));
+            return new Reply.Rejected(BootstrapErrors.invalidToken(tokenId, invalidReason));
         }
         if (token.hasMember() && !SpiffeIds.isInMemberPath(request.getSpiffeId())) {
             // A member's token needs a member's SPIFFE id. For any other id, the receiving node would sign the
             // certificate with the workload CA.
-            return new Reply.Rejected(Errors.ofField(
-                    ErrorCode.FORBIDDEN,
-                    "spiffeId",
-                    "join token " + tokenId + " is for a member of the quorum, "
-                            + token.getMember().getNode() + ", and for no workload",
-                    "use it on the host of that member: omnirelay quorum join"));
+            return new Reply.Rejected(BootstrapErrors.tokenIsForMember(token));
         }
         Optional<String> spiffeId = SpiffeIds.resolve(token.getSpiffeId(), request.getSpiffeId());
         if (spiffeId.isEmpty()) {
-            return new Reply.Rejected(Errors.ofField(
-                    ErrorCode.FORBIDDEN,
-                    "spiffeId",
-                    "join token " + tokenId + " is for " + token.getSpiffeId() + ", not for "
-                            + Check.quote(request.getSpiffeId()),
-                    SpiffeIds.isPattern(token.getSpiffeId())
-                            ? "name the id with one segment in place of *"
-                            : "leave the id out, or name exactly that one"));
+            return new Reply.Rejected(BootstrapErrors.spiffeIdNotCovered(token, request));
         }
         // Combines the requested lifetime with the limits of the token and of the issuing policies.
         CertificateLifetime lifetime = new CertificateLifetime(
@@ -116,11 +99,6 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
         return error == null ? join(context, request, token, spiffeId.get(), lifetime) : new Reply.Rejected(error);
     }
 
-    private static ErrorDetail invalidToken(String tokenId, String reason) {
-        return Errors.of(
-                ErrorCode.UNAUTHENTICATED, "join token " + tokenId + " " + reason, "ask for another join token");
-    }
-
     /** Returns why the token is invalid, or null. */
     private static @Nullable String invalidReason(JoinToken token, long nowMs) {
         if (token.hasRevokedAt()) {
@@ -137,19 +115,11 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
     private static @Nullable ErrorDetail checkAttestation(ExpectedAttestation expected, JoinRequest request) {
         if (!expected.getPublicKeySha256().isEmpty()
                 && !expected.getPublicKeySha256().equals(request.getPublicKeySha256())) {
-            return Errors.ofField(
-                    ErrorCode.FORBIDDEN,
-                    "certificateRequest",
-                    "the join token is bound to another key",
-                    "use the key that the token was issued for");
+            return BootstrapErrors.keyMismatch();
         }
         for (Map.Entry<String, String> fact : expected.getFactsMap().entrySet()) {
             if (!fact.getValue().equals(request.getAttestedMap().get(fact.getKey()))) {
-                return Errors.ofField(
-                        ErrorCode.FORBIDDEN,
-                        "attestation.facts",
-                        "the join token asks for another " + fact.getKey() + " than was attested",
-                        "join where the token was meant for, or ask for another");
+                return BootstrapErrors.attestationMismatch(fact.getKey());
             }
         }
         return null;
@@ -162,16 +132,7 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
     private static @Nullable ErrorDetail checkIdUnused(CommandContext context, JoinToken token, String spiffeId) {
         return Certificates.validCertificates(context, spiffeId).isEmpty()
                 ? null
-                : Errors.ofField(
-                        ErrorCode.ALREADY_EXISTS,
-                        "spiffeId",
-                        spiffeId + " has a certificate that is still good",
-                        token.hasMember()
-                                ? "have it revoked first, unless another host is that member:"
-                                        + " omnirelay mesh bootstrap revoke-certificate --spiffe-id node/"
-                                        + token.getMember().getNode()
-                                : "choose another id; to join again under this one, have its certificates revoked or a token"
-                                        + " issued for exactly this id");
+                : BootstrapErrors.identityInUse(spiffeId, token);
     }
 
     private static Reply join(

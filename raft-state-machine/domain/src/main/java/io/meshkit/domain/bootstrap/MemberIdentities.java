@@ -2,11 +2,9 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.members.MemberKind.MEMBER;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.IssueJoinTokenRequest;
@@ -46,10 +44,7 @@ final class MemberIdentities {
     static void check(IssueJoinTokenRequest request, Check check) {
         check(request.getMember(), request.getSpiffeId(), request.getRole(), check);
         check.that(
-                request.getUsesMax() <= 1,
-                "usesMax",
-                "a join token for a member can be used once, not " + request.getUsesMax() + " times",
-                "leave it out, and issue one for each member");
+                request.getUsesMax() <= 1, () -> BootstrapErrors.reusableMemberToken(request));
     }
 
     /** Validates the description of a founding member's initial certificate in a renewal request. */
@@ -57,23 +52,13 @@ final class MemberIdentities {
         check(certificate.getMember(), certificate.getSpiffeId(), certificate.getRole(), check);
         long lifetimeMs = Times.unixMs(certificate.getExpiresAt()) - Times.unixMs(certificate.getIssuedAt());
         check.that(
-                        Certificates.isSerial(certificate.getSerial()),
-                        "firstCertificate.serial",
-                        "not a serial number: " + Check.quote(certificate.getSerial()),
-                        "16–40 hexadecimal digits in lower case")
+                        Certificates.isSerial(certificate.getSerial()), () -> BootstrapErrors.invalidSerial("firstCertificate.serial", certificate.getSerial()))
                 .that(
                         certificate.getTokenId().isEmpty()
-                                && certificate.getBatchId().isEmpty(),
-                        "firstCertificate.tokenId",
-                        "a first member did not join by a token",
-                        "leave it out")
+                                && certificate.getBatchId().isEmpty(), BootstrapErrors::initialCertificateWithToken)
                 .that(
                         lifetimeMs >= DomainLimits.CERTIFICATE_LIFETIME_MS_MIN
-                                && lifetimeMs <= DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX,
-                        "firstCertificate.expiresAt",
-                        "a first member's certificate cannot live for " + lifetimeMs + " ms",
-                        DomainLimits.CERTIFICATE_LIFETIME_MS_MIN + " to "
-                                + DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX + " ms");
+                                && lifetimeMs <= DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX, () -> BootstrapErrors.invalidInitialLifetime(lifetimeMs));
     }
 
     /**
@@ -84,47 +69,28 @@ final class MemberIdentities {
         check.atMost(DomainLimits.MEMBER_ADDED_HOSTS_MAX, hosts.size(), "addedHosts", "entries");
         for (int i = 0; i < hosts.size() && check.isClean(); i++) {
             String host = hosts.get(i);
+            String field = "addedHosts[" + i + "]";
             check.that(
-                    isHost(host.startsWith("*.") ? host.substring(2) : host),
-                    "addedHosts[" + i + "]",
-                    "not a host: " + Check.quote(host),
-                    "the node that receives the request sets it");
+                    isHost(host.startsWith("*.") ? host.substring(2) : host), () -> BootstrapErrors.invalidHost(field, host));
         }
     }
 
     private static void check(MemberIdentity member, String spiffeId, String role, Check check) {
         check.that(
-                        NODE_ID.matcher(member.getNode()).matches(),
-                        "member.node",
-                        "not a node id: " + Check.quote(member.getNode()),
-                        "1–63 of A–Z a–z 0–9 . _ -, starting with a letter or digit")
+                        NODE_ID.matcher(member.getNode()).matches(), () -> BootstrapErrors.invalidNodeId(member))
                 .that(
-                        SpiffeIds.isId(spiffeId) && member.getNode().equals(SpiffeIds.memberNodeId(spiffeId)),
-                        "spiffeId",
-                        "the SPIFFE id is not that of the member",
-                        "leave it out: it is node/" + member.getNode())
+                        SpiffeIds.isId(spiffeId) && member.getNode().equals(SpiffeIds.memberNodeId(spiffeId)), () -> BootstrapErrors.memberSpiffeIdMismatch(spiffeId, member))
                 .that(
-                        role.isEmpty() || role.equals(ROLE),
-                        "role",
-                        "a member of the quorum has no role of its own",
-                        "leave it out: it is " + ROLE)
+                        role.isEmpty() || role.equals(ROLE), () -> BootstrapErrors.memberWithRole(role))
                 .that(
-                        member.getHostsCount() > 0,
-                        "member.hosts",
-                        "the request names no host of the member",
-                        "name the hosts and addresses by which it is reached: its certificate is good for those")
+                        member.getHostsCount() > 0, BootstrapErrors::memberWithoutHosts)
                 .atMost(DomainLimits.MEMBER_HOSTS_MAX, member.getHostsCount(), "member.hosts", "entries")
                 .that(
-                        new TreeSet<>(member.getHostsList()).size() == member.getHostsCount(),
-                        "member.hosts",
-                        "a host is named twice",
-                        "name each once");
+                        new TreeSet<>(member.getHostsList()).size() == member.getHostsCount(), () -> BootstrapErrors.duplicateHost(member));
         for (int i = 0; i < member.getHostsCount() && check.isClean(); i++) {
-            check.that(
-                    isHost(member.getHosts(i)),
-                    "member.hosts[" + i + "]",
-                    "not a host: " + Check.quote(member.getHosts(i)),
-                    "a DNS name, or an IPv4 or IPv6 address without brackets and port");
+            String host = member.getHosts(i);
+            String field = "member.hosts[" + i + "]";
+            check.that(isHost(host), () -> BootstrapErrors.invalidHost(field, host));
         }
     }
 
@@ -165,29 +131,17 @@ final class MemberIdentities {
         return switch (memberState(context, nodeId)) {
             case STATE_UNSPECIFIED, JOINING -> null;
             case MEMBER ->
-                Errors.ofField(
-                        ErrorCode.ALREADY_EXISTS,
-                        "member.node",
-                        nodeId + " is a member of the quorum already",
-                        "give the new node an id that no member ever had");
-            case LEAVING, REMOVED -> removedError(nodeId);
+                BootstrapErrors.alreadyMember(nodeId);
+            case LEAVING, REMOVED -> BootstrapErrors.memberRemoved(nodeId);
             // The member record has a state that only a newer server version knows.
-            case UNRECOGNIZED -> throw new IllegalStateException("a member's record of a later version");
+            case UNRECOGNIZED -> throw new IllegalStateException("the member's state is unknown to this version");
         };
     }
 
     /** Returns an error if the member is leaving or was removed, otherwise null. */
     static @Nullable ErrorDetail checkNotRemoved(CommandContext context, MemberIdentity member) {
         State state = memberState(context, member.getNode());
-        return state == State.LEAVING || state == State.REMOVED ? removedError(member.getNode()) : null;
-    }
-
-    private static ErrorDetail removedError(String nodeId) {
-        return Errors.ofField(
-                ErrorCode.ALREADY_EXISTS,
-                "member.node",
-                nodeId + " was a member of the quorum and was removed",
-                "its id is never used again: give the new node one that no member ever had");
+        return state == State.LEAVING || state == State.REMOVED ? BootstrapErrors.memberRemoved(member.getNode()) : null;
     }
 
     private static State memberState(CommandContext context, String nodeId) {

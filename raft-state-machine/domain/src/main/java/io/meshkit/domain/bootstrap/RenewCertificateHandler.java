@@ -3,13 +3,11 @@ package io.meshkit.domain.bootstrap;
 import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.ErrorDetail;
@@ -54,10 +52,7 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
     public Reply decide(CommandContext context, RenewCertificateRequest request) {
         WorkloadCertificate currentCertificate = presentedCertificate(context, request);
         if (currentCertificate == null || !currentCertificate.getSpiffeId().equals(context.principal())) {
-            return new Reply.Rejected(Errors.of(
-                    ErrorCode.FORBIDDEN,
-                    context.principal() + " did not come with a certificate that the registry has issued",
-                    "show by mTLS the certificate that is to be renewed, or join"));
+            return new Reply.Rejected(BootstrapErrors.certificateRequired(context.principal()));
         }
         CertificateLifetime lifetime = new CertificateLifetime(
                 request.hasLifetime() ? request.getLifetime() : null,
@@ -109,13 +104,11 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
     /** Returns an error if the certificate cannot be renewed at all, otherwise null. */
     private static @Nullable ErrorDetail checkRenewable(
             CommandContext context, WorkloadCertificate currentCertificate) {
-        String certificateDescription = "certificate " + currentCertificate.getSerial();
         if (REVOCATION.findRevocation(context.view(), currentCertificate) != null) {
-            return Errors.of(ErrorCode.UNAUTHENTICATED, certificateDescription + " was revoked", "join anew");
+            return BootstrapErrors.certificateRevoked(currentCertificate);
         }
         if (Times.unixMs(currentCertificate.getExpiresAt()) <= context.timeMs()) {
-            return Errors.of(
-                    ErrorCode.UNAUTHENTICATED, certificateDescription + " has expired", "join anew; renew earlier");
+            return BootstrapErrors.certificateExpired(currentCertificate);
         }
         ErrorDetail removedError = currentCertificate.hasMember()
                 ? MemberIdentities.checkNotRemoved(context, currentCertificate.getMember())
@@ -125,11 +118,7 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
         }
         // A batch is a group of join tokens. Revoking it blocks the renewal of all certificates issued for them.
         return Revocations.isBatchRevoked(context, currentCertificate.getBatchId())
-                ? Errors.of(
-                        ErrorCode.FORBIDDEN,
-                        certificateDescription + " is not renewed: batch " + currentCertificate.getBatchId()
-                                + ", by which it was made, was revoked",
-                        "ask for a join token of another batch")
+                ? BootstrapErrors.renewalOfRevokedBatch(currentCertificate)
                 : null;
     }
 

@@ -6,7 +6,6 @@ import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
@@ -15,7 +14,6 @@ import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.Revocation;
@@ -67,7 +65,7 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
             case SERIAL -> REVOCATION.refForSerial(request.getSerial());
             case SPIFFE_ID -> REVOCATION.refForSpiffeId(request.getSpiffeId());
             case BATCH_ID -> REVOCATION.refForBatch(request.getBatchId());
-            case WHICH_NOT_SET -> throw new IllegalStateException("a malformed request reached the rule");
+            case WHICH_NOT_SET -> throw new IllegalStateException("the request selects no certificates, but passed validation");
         };
     }
 
@@ -75,23 +73,13 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
         switch (request.getWhichCase()) {
             case SERIAL ->
                 check.that(
-                        Certificates.isSerial(request.getSerial()),
-                        "serial",
-                        "not a serial number: " + Check.quote(request.getSerial()),
-                        "16–40 hexadecimal digits in lower case, as the list of certificates shows them");
+                        Certificates.isSerial(request.getSerial()), () -> BootstrapErrors.invalidSerial("serial", request.getSerial()));
             case SPIFFE_ID ->
                 check.that(
-                        SpiffeIds.isId(request.getSpiffeId()),
-                        "spiffeId",
-                        "not a SPIFFE id: " + Check.quote(request.getSpiffeId()),
-                        "a whole one, for example spiffe://trust-domain/workload/gateway/gw-1");
+                        SpiffeIds.isId(request.getSpiffeId()), () -> BootstrapErrors.invalidSpiffeId(request.getSpiffeId()));
             case BATCH_ID -> check.id("batchId", request.getBatchId());
             case WHICH_NOT_SET ->
-                check.that(
-                        false,
-                        "serial",
-                        "the request does not say which certificates",
-                        "name a serial number, a SPIFFE id or a batch");
+                check.fail(BootstrapErrors.nothingToRevoke());
         }
     }
 
@@ -101,7 +89,7 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
             case SERIAL -> revokeSerial(context, request.getSerial(), existingRevocation);
             case SPIFFE_ID -> revokeIdentity(context, request.getSpiffeId(), existingRevocation);
             case BATCH_ID -> revokeBatch(context, request.getBatchId(), existingRevocation);
-            case WHICH_NOT_SET -> throw new IllegalStateException("a malformed request reached the rule");
+            case WHICH_NOT_SET -> throw new IllegalStateException("the request selects no certificates, but passed validation");
         };
     }
 
@@ -112,10 +100,7 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
         }
         WorkloadCertificate certificate = CERTIFICATE.get(context.view(), CERTIFICATE.ref(serial));
         return certificate == null
-                ? Decision.refuse(Errors.of(
-                        ErrorCode.NOT_FOUND,
-                        "certificate " + serial + " does not exist",
-                        "list the certificates; of one that the registry has not issued, revoke the bindings"))
+                ? Decision.refuse(BootstrapErrors.certificateNotFound(serial))
                 : Decision.put(Revocations.newRevocation(context, REVOCATION.refForSerial(serial))
                         .setSerial(serial)
                         .setExpiresAt(certificate.getExpiresAt())
@@ -142,10 +127,7 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
         }
         return existingRevocation != null
                 ? Decision.put(existingRevocation)
-                : Decision.refuse(Errors.of(
-                        ErrorCode.NOT_FOUND,
-                        spiffeId + " has no good certificate that the registry has issued",
-                        "list the certificates; of one that the registry has not issued, revoke the bindings"));
+                : Decision.refuse(BootstrapErrors.noValidCertificate(spiffeId));
     }
 
     private static Decision<Revocation> revokeBatch(
@@ -159,10 +141,7 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
                 || IndexScans.count(context.view(), JoinTokenKind.byBatchPrefix(batchId)) > 0;
         return batchExists
                 ? Decision.put(Revocations.newBatchRevocation(context, batchId).build())
-                : Decision.refuse(Errors.of(
-                        ErrorCode.NOT_FOUND,
-                        "batch " + batchId + " has neither join tokens nor certificates",
-                        "list the join tokens and the certificates of the batch"));
+                : Decision.refuse(BootstrapErrors.batchNotFound(batchId));
     }
 
     private static long revokeTokens(CommandContext context, String batchId) {

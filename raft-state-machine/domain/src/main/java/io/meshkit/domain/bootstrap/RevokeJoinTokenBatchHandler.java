@@ -57,7 +57,7 @@ final class RevokeJoinTokenBatchHandler extends AbstractCommandHandler<RevokeJoi
                             .build());
         }
         // The response has no etag, as it is about no single record. The revision is reported if nothing changed.
-        return new Reply.Accepted(
-                RevokeJoinTokenBatchResponse.newBuilder().setRevoked(revokedCount), "", context.nextRevision() - 1);
+        return Reply.Accepted.atCurrentRevision(
+                RevokeJoinTokenBatchResponse.newBuilder().setRevoked(revokedCount), context);
     }
 }

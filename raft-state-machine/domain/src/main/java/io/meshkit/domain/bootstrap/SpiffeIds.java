@@ -28,21 +28,14 @@ public final class SpiffeIds {
     static void checkTokenPattern(String field, String pattern, Check check) {
         checkSyntax(field, pattern, check);
         check.that(
-                !isInMemberPath(pattern),
-                field,
-                Check.quote(pattern) + " is for members of the quorum",
-                "another path than node/…, for example workload/gateway/*");
+                !isInMemberPath(pattern), () -> BootstrapErrors.reservedSpiffeId(field, pattern));
     }
 
     private static void checkSyntax(String field, String pattern, Check check) {
         String fixedPrefix =
                 isPattern(pattern) ? pattern.substring(0, pattern.length() - ANY_SEGMENT.length()) : pattern;
         check.that(
-                isId(fixedPrefix) && pattern.length() <= DomainLimits.SPIFFE_ID_MAX,
-                field,
-                "not a SPIFFE id: " + Check.quote(pattern),
-                "spiffe://trust-domain/path, the path with segments of A–Z a–z 0–9 . _ -, at most "
-                        + DomainLimits.SPIFFE_ID_MAX + " characters; /* at its end for any one segment");
+                isId(fixedPrefix) && pattern.length() <= DomainLimits.SPIFFE_ID_MAX, () -> BootstrapErrors.invalidSpiffePattern(field, pattern));
     }
 
     /**

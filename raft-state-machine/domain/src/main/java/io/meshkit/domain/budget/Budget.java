@@ -2,8 +2,8 @@ package io.meshkit.domain.budget;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.StoreView;
@@ -49,7 +49,7 @@ public final class Budget implements MeteredView.Meter {
     /** An unlimited budget that charges nothing, and can therefore be shared. */
     public static final Budget NONE = new Budget(false, true);
 
-    private static final String HINT = "split it into several mutations that each name fewer records";
+    private static final String HINT = "Split the request into several mutations that each involve fewer records.";
 
     private final boolean limited;
     private final boolean mayBeCostly;
@@ -100,7 +100,7 @@ public final class Budget implements MeteredView.Meter {
     @Override
     public void chargeRead(long bytes) {
         readBytes += bytes;
-        enforceLimit(readBytes, READ_BYTES_MAX, "the mutation reads more than %d bytes of records");
+        enforceLimit(readBytes, READ_BYTES_MAX, "the records that the mutation reads exceed", "bytes");
     }
 
     /** Charges the JSON values even if the handler does not parse them, because the receiver of the response will. */
@@ -108,14 +108,14 @@ public final class Budget implements MeteredView.Meter {
     public void chargeDocument(byte[] row) {
         valueCount += EncodedDocuments.countValues(row);
         enforceLimit(
-                valueCount, VALUES_MAX, "the config documents that the mutation reads have more than %d values in all");
+                valueCount, VALUES_MAX, "the config documents that the mutation reads exceed", "values");
     }
 
     /** Charges the encoded size of a change to a record. */
     public void chargeChange(long bytes) {
         if (isMetered()) {
             changedBytes += bytes;
-            enforceLimit(changedBytes, CHANGED_BYTES_MAX, "the records before and after take more than %d bytes");
+            enforceLimit(changedBytes, CHANGED_BYTES_MAX, "the mutation's old and new records exceed", "bytes");
         }
     }
 
@@ -123,7 +123,7 @@ public final class Budget implements MeteredView.Meter {
     public void chargeResponse(long bytes) {
         if (isMetered()) {
             responseBytes = bytes;
-            enforceLimit(responseBytes, RESPONSE_BYTES_MAX, "the response would have more than %d bytes");
+            enforceLimit(responseBytes, RESPONSE_BYTES_MAX, "the response would exceed", "bytes");
         }
     }
 
@@ -132,20 +132,23 @@ public final class Budget implements MeteredView.Meter {
         return readBytes + valueCount * EncodedDocuments.VALUE_BYTES + changedBytes + responseBytes;
     }
 
-    private void enforceLimit(long total, long max, String message) {
+    private void enforceLimit(long total, long max, String problem, String unit) {
         if (!mayBeCostly && cost() > ORDINARY_COST_MAX) {
             throw new PostponedException();
         }
         if (limited && total > max) {
             throw new ExceededException(
-                    Errors.of(ErrorCode.LIMIT_EXCEEDED, message.replace("%d", Long.toString(max)), HINT));
+                    Errors.of(ErrorCode.LIMIT_EXCEEDED, problem + " the limit of " + max + " " + unit, HINT));
         }
     }
 
-    /** Returns true if the command was rejected because it ran out of its budget. */
-    public static boolean isExceeded(CommandOutcome outcome) {
+    /**
+     * Returns true if a dry run on this node ran out of its budget. Do not pass a stored outcome or one from another
+     * member: a different version may have worded its hint differently.
+     */
+    public static boolean isExceeded(CommandOutcome dryRunOutcome) {
         // Only the errors of this class carry this hint.
-        return outcome.getRejection().getHint().equals(HINT);
+        return dryRunOutcome.getRejection().getHint().equals(HINT);
     }
 
     /** Thrown when a command exceeds one of the limits. */

@@ -2,14 +2,14 @@ package io.meshkit.domain.clusters;
 
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
 import java.util.List;
 
 /**
  * Validates the fields of a cluster record in a request, without reading the state. A cluster is a group of peers
- * (service instances) in one region. Errors are collected in a {@link Check}, whose {@code that} takes a condition, a
- * field, a message and a hint. Its {@code known} rejects unknown enum values.
+ * (service instances) in one region.
  */
 final class ClusterChecks {
     private static final List<String> TRANSPORTS = List.of("http3", "http2", "grpc");
@@ -23,13 +23,13 @@ final class ClusterChecks {
     /** Validates a complete cluster, which must have a region and at least one owner. */
     static void checkComplete(Cluster cluster, Check check) {
         checkGivenFields(cluster, check);
-        check.required("cluster.region", cluster.getRegion(), "name the region");
+        check.required("cluster.region", cluster.getRegion(), "Specify the cluster's region.");
         checkOwners(cluster, check);
     }
 
     static void checkOwners(Cluster cluster, Check check) {
         check.that(
-                cluster.getOwnersCount() > 0, "cluster.owners", "nobody owns the cluster", "name at least one owner");
+                cluster.getOwnersCount() > 0, ClusterErrors::noOwners);
     }
 
     /** Validates the fields that are set, without requiring any but the id. */
@@ -39,10 +39,7 @@ final class ClusterChecks {
                 .text("cluster.region", cluster.getRegion())
                 .knownOrUnset("cluster.state", cluster.getState())
                 .that(
-                        cluster.getPriority() >= 0 && cluster.getPriority() <= DomainLimits.PRIORITY_MAX,
-                        "cluster.priority",
-                        "priority is " + cluster.getPriority(),
-                        "0–" + DomainLimits.PRIORITY_MAX + ", the higher is preferred")
+                        cluster.getPriority() >= 0 && cluster.getPriority() <= DomainLimits.PRIORITY_MAX, () -> Errors.outOfRange("cluster.priority", cluster.getPriority(), 0, DomainLimits.PRIORITY_MAX))
                 .texts("cluster.owners", cluster.getOwnersList())
                 .ids("cluster.dependencies", cluster.getDependenciesList())
                 .each("cluster.replicationEndpoints", cluster.getReplicationEndpointsCount(), i -> {
@@ -65,10 +62,7 @@ final class ClusterChecks {
                         "cluster.failoverPolicy.unhealthyFor", policy.getUnhealthyFor(), UNHEALTHY_FOR_MS_MIN, DAY_MS);
             }
             check.that(
-                    policy.getTargetsCount() > 0 || !ClusterKind.failsOverAutomatically(cluster),
-                    "cluster.failoverPolicy.targets",
-                    "automatic failover has no target",
-                    "name at least one cluster that can take over");
+                    policy.getTargetsCount() > 0 || !ClusterKind.failsOverAutomatically(cluster), ClusterErrors::noFailoverTarget);
             checkNoSelfReference("cluster.failoverPolicy.targets", policy.getTargetsList(), cluster, check);
         }
     }
@@ -79,9 +73,6 @@ final class ClusterChecks {
 
     private static void checkNoSelfReference(String field, List<String> ids, Cluster cluster, Check check) {
         check.that(
-                !ids.contains(cluster.getId()),
-                field,
-                field + " names cluster " + cluster.getId() + " itself",
-                "name other clusters");
+                !ids.contains(cluster.getId()), () -> ClusterErrors.selfReference(field, cluster));
     }
 }

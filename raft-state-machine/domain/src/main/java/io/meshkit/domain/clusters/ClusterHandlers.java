@@ -3,7 +3,6 @@ package io.meshkit.domain.clusters;
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.clusters.ClusterTransitions.Rpc;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
@@ -12,7 +11,6 @@ import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.FieldMasks;
@@ -100,10 +98,7 @@ public final class ClusterHandlers {
         ClusterChecks.checkComplete(request.getCluster(), check);
         check.requireTicket(request.getOptions())
                 .that(
-                        ClusterTransitions.allowsCreation(state),
-                        "cluster.state",
-                        "a cluster is not created " + ClusterTransitions.displayName(state),
-                        "create it ACTIVE or PASSIVE");
+                        ClusterTransitions.allowsCreation(state), () -> ClusterErrors.invalidInitialState(state));
     }
 
     private static Decision<Cluster> create(
@@ -120,8 +115,7 @@ public final class ClusterHandlers {
             }
             return CLUSTER.sameContent(current, recreatedCluster.build())
                     ? Decision.put(recreatedCluster.build())
-                    : Decision.refuse(Errors.alreadyExists(
-                            "cluster", current.getId(), current.getMeta().getModRevision(), "update it instead"));
+                    : Decision.refuse(ClusterErrors.alreadyExists(current));
         }
         ErrorDetail error = checkDependenciesExist(context, requestedCluster);
         if (error == null) {
@@ -136,8 +130,7 @@ public final class ClusterHandlers {
             return Decision.put(cluster.build());
         }
         long epoch = context.failoverEpoch() + 1;
-        // The second argument becomes the mesh's failover epoch.
-        return new Decision.Put<>(cluster.setFailoverEpoch(epoch).build(), epoch);
+        return Decision.putWithFailoverEpoch(cluster.setFailoverEpoch(epoch).build(), epoch);
     }
 
     private static Cluster withDefaultState(Cluster requestedCluster) {
@@ -162,7 +155,7 @@ public final class ClusterHandlers {
             check.id("cluster.id", cluster.getId());
         }
         if (paths.contains("region")) {
-            check.required("cluster.region", cluster.getRegion(), "name the region");
+            check.required("cluster.region", cluster.getRegion(), "Specify the cluster's region.");
         }
         if (paths.contains("owners")) {
             ClusterChecks.checkOwners(cluster, check);
@@ -229,8 +222,7 @@ public final class ClusterHandlers {
                 .setChangeKind(plannedByDefault(request.getChangeKind()))
                 .setFailoverEpoch(epoch)
                 .build();
-        // The second argument becomes the mesh's failover epoch.
-        return new Decision.Put<>(promoted, epoch);
+        return Decision.putWithFailoverEpoch(promoted, epoch);
     }
 
     private static void checkDemote(DemoteClusterRequest request, Check check) {
@@ -262,19 +254,15 @@ public final class ClusterHandlers {
     private static Decision<Cluster> delete(CommandContext context, DeleteClusterRequest request, Cluster current) {
         String id = current.getId();
         if (current.getState() == ClusterState.CLUSTER_STATE_ACTIVE) {
-            return Decision.refuse(Errors.precondition("cluster " + id + " is ACTIVE", "demote or drain it first"));
+            return Decision.refuse(ClusterErrors.stillActive(id));
         }
         int peerCount = IndexScans.count(context.view(), RowKeys.referencesPrefix(RowKeys.PEERS_BY_CLUSTER, id));
         if (peerCount > 0) {
-            return Decision.refuse(Errors.precondition(
-                    "cluster " + id + " has " + IndexScans.formatCount(peerCount) + " peers",
-                    "deregister its peers or move them to another cluster first"));
+            return Decision.refuse(ClusterErrors.hasPeers(id, peerCount));
         }
         int dependentCount = IndexScans.count(context.view(), ClusterKind.byDependencyPrefix(id));
         if (dependentCount > 0) {
-            return Decision.refuse(Errors.precondition(
-                    IndexScans.formatCount(dependentCount) + " clusters depend on cluster " + id,
-                    "remove it from their dependencies first"));
+            return Decision.refuse(ClusterErrors.hasDependents(dependentCount, id));
         }
         return Decision.remove();
     }
@@ -314,18 +302,11 @@ public final class ClusterHandlers {
     private static @Nullable ErrorDetail checkParticipant(
             CommandContext context, Topology topology, Message operation, Cluster cluster) {
         if (context.authority().checkAccess(operation, CLUSTER.refOf(cluster), cluster, context.timeMs()) != null) {
-            return Errors.ofField(
-                    ErrorCode.FORBIDDEN,
-                    "cluster.failoverPolicy",
-                    "automatic failover requires the right to call " + Requests.rpcName(operation) + " on cluster "
-                            + cluster.getId() + ", which " + context.principal() + " lacks",
-                    "ask an administrator to grant it, or to set the policy");
+            return ClusterErrors.automaticFailoverForbidden(operation, cluster, context.principal());
         }
         return topology.region(cluster.getId()).isEmpty()
                 ? null
-                : Errors.precondition(
-                        describeRegionRule(cluster.getId()),
-                        "use the mode manual, and fail over with: omnirelay mesh clusters promote REGION");
+                : ClusterErrors.automaticRegionFailover(cluster);
     }
 
     /** Explains why the cluster of a region takes no part in automatic failover. */
@@ -336,8 +317,7 @@ public final class ClusterHandlers {
     private static @Nullable ErrorDetail checkDependenciesExist(CommandContext context, Cluster cluster) {
         for (String dependency : cluster.getDependenciesList()) {
             if (!CLUSTER.exists(context.view(), CLUSTER.ref(dependency))) {
-                return Errors.missingReference(
-                        "cluster.dependencies", "cluster", dependency, "create it first or leave it out");
+                return ClusterErrors.dependencyNotFound(dependency);
             }
         }
         return null;

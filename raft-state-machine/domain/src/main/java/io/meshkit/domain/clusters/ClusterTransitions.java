@@ -6,7 +6,6 @@ import static io.meshkit.v1.ClusterState.CLUSTER_STATE_MAINTENANCE;
 import static io.meshkit.v1.ClusterState.CLUSTER_STATE_PASSIVE;
 
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
@@ -84,14 +83,10 @@ public final class ClusterTransitions {
             return null;
         }
         if (!ALLOWED_TRANSITIONS.contains(new Transition(from, to, rpc))) {
-            return Errors.precondition(
-                    "cluster " + cluster.getId() + " cannot go from " + displayName(from) + " to " + displayName(to)
-                            + " by " + rpc.name().toLowerCase(Locale.ROOT),
-                    "legal from " + displayName(from) + ": " + describeTransitionsFrom(from));
+            return ClusterErrors.illegalTransition(cluster, to, rpc, describeTransitionsFrom(from));
         }
         if (from == CLUSTER_STATE_ACTIVE && isLastActive(view)) {
-            return Errors.precondition(
-                    "cluster " + cluster.getId() + " is the last ACTIVE one", "promote another cluster first");
+            return ClusterErrors.lastActive(cluster);
         }
         return null;
     }

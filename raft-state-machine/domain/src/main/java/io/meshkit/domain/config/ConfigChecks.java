@@ -2,7 +2,6 @@ package io.meshkit.domain.config;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ConfigFormat;
@@ -33,13 +32,7 @@ final class ConfigChecks {
             checkSize(field, jsonBytes(document), "bytes or more as compact JSON", check);
         }
         if (document.getSerializedSize() > DomainLimits.CONFIG_ENCODED_BYTES_MAX) {
-            check.fail(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    field,
-                    "the document has so many values that it needs " + document.getSerializedSize()
-                            + " bytes as a structured document, at most " + DomainLimits.CONFIG_ENCODED_BYTES_MAX
-                            + " are allowed",
-                    "store it as a text document, or split it into several documents");
+            check.fail(ConfigErrors.tooManyValues(field, document));
         }
     }
 
@@ -50,21 +43,13 @@ final class ConfigChecks {
 
     static void checkText(ConfigText text, Check check) {
         check.that(
-                text.getFormat() != ConfigFormat.UNRECOGNIZED,
-                "text.format",
-                "the format is unknown",
-                "use TEXT, YAML, JSON or PROPERTIES");
+                text.getFormat() != ConfigFormat.UNRECOGNIZED, ConfigErrors::unknownFormat);
         checkSize("text.content", text.getContentBytes().size(), "bytes", check);
     }
 
     private static void checkSize(String field, long bytes, String unit, Check check) {
         if (bytes > DomainLimits.CONFIG_BYTES_MAX) {
-            check.fail(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    field,
-                    "the document has " + bytes + " " + unit + ", at most " + DomainLimits.CONFIG_BYTES_MAX + " ("
-                            + (DomainLimits.CONFIG_BYTES_MAX >> 10) + " KiB) are allowed",
-                    "split it into several documents");
+            check.fail(ConfigErrors.tooLarge(field, bytes, unit));
         }
     }
 
@@ -121,14 +106,10 @@ final class ConfigChecks {
             }
             case NUMBER_VALUE -> {
                 if (!Double.isFinite(value.getNumberValue())) {
-                    check.that(
-                            false,
-                            field,
-                            field + " holds the number " + value.getNumberValue(),
-                            "JSON has finite numbers only");
+                    check.fail(ConfigErrors.nonFiniteNumber(field, value));
                 }
             }
-            case KIND_NOT_SET -> check.that(false, field, field + " holds a value that is nothing", "use null");
+            case KIND_NOT_SET -> check.fail(ConfigErrors.valueNotSet(field));
             case NULL_VALUE, STRING_VALUE, BOOL_VALUE -> {}
         }
     }
@@ -137,11 +118,7 @@ final class ConfigChecks {
         if (depth <= DomainLimits.CONFIG_DEPTH_MAX) {
             return false;
         }
-        check.fail(
-                ErrorCode.LIMIT_EXCEEDED,
-                field,
-                field + " is more than " + DomainLimits.CONFIG_DEPTH_MAX + " levels deep",
-                "nest less");
+        check.fail(ConfigErrors.tooDeep(field));
         return true;
     }
 }

@@ -2,7 +2,6 @@ package io.meshkit.domain.config;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
@@ -10,7 +9,6 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Labels;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
@@ -57,10 +55,7 @@ public final class ConfigHandlers {
     private static void checkPatch(PatchConfigRequest request, Check check) {
         check.optionalId("name", request.getName())
                 .that(
-                        request.hasPatch() || request.getSetLabelsCount() + request.getRemoveLabelsCount() > 0,
-                        "patch",
-                        "the patch is missing",
-                        "send a JSON object");
+                        request.hasPatch() || request.getSetLabelsCount() + request.getRemoveLabelsCount() > 0, ConfigErrors::patchMissing);
         Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
         ConfigChecks.checkDocument("patch", request.getPatch(), check);
     }
@@ -68,15 +63,9 @@ public final class ConfigHandlers {
     private static void checkPut(PutConfigRequest request, Check check) {
         check.id("name", request.getName())
                 .that(
-                        request.hasDocument() != request.hasText(),
-                        "document",
-                        "exactly one of document and text is required",
-                        "send {\"document\": {…}} or {\"text\": {\"format\": …, \"content\": …}}")
+                        request.hasDocument() != request.hasText(), ConfigErrors::documentOrTextRequired)
                 .that(
-                        !request.hasText() || !CONFIG.isSystemRecord(request.getName()),
-                        "text",
-                        "the registry reads " + request.getName() + " itself, so it cannot be a text document",
-                        "store it as a structured document, with --format structured");
+                        !request.hasText() || !CONFIG.isSystemRecord(request.getName()), () -> ConfigErrors.systemDocumentAsText(request.getName()));
         Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
         ConfigChecks.checkDocument("document", request.getDocument(), check);
         ConfigChecks.checkText(request.getText(), check);
@@ -110,10 +99,7 @@ public final class ConfigHandlers {
             }
             ConfigChecks.checkDocument("document", config.getDocument(), check);
         } else if (request.getPatch().getFieldsCount() > 0) {
-            return Decision.refuse(Errors.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "config " + config.getName() + " is a text document, which cannot be patched",
-                    "replace it with PutConfig, omnirelay mesh config put or omnirelay mesh config edit"));
+            return Decision.refuse(ConfigErrors.patchOfText(config.getName()));
         }
         return putWithLabels(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), check);
     }

@@ -2,7 +2,6 @@ package io.meshkit.domain.config;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.query.EncodedRows;
 import io.meshkit.domain.query.Filters;
@@ -65,20 +64,13 @@ public final class ConfigQueries {
         long revision = request.getRevision();
         check.id("name", request.getName())
                 .that(
-                        revision > 0,
-                        "revision",
-                        "revision is " + revision,
-                        "use a revision from the document's history");
+                        revision > 0, () -> Errors.notPositive("revision", revision));
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
         ConfigDocument config = ConfigHistory.getAtRevision(view, request.getName(), revision);
         if (config == null) {
-            return new QueryResult.Refused(Errors.of(
-                    ErrorCode.NOT_FOUND,
-                    "config " + request.getName() + " has no version at revision " + revision
-                            + ", or that version is no longer kept",
-                    "list the revisions with: omnirelay mesh config history " + request.getName()));
+            return new QueryResult.Refused(ConfigErrors.versionNotFound(request.getName(), revision));
         }
         return new QueryResult.Answered(
                 GetConfigVersionResponse.newBuilder()

@@ -65,7 +65,7 @@ public final class ExperimentHandlers {
         ExperimentPlans.check(
                 request.getPlan(),
                 (field, problem) ->
-                        check.that(false, "plan." + field, problem, "see omnirelay mesh experiments start --help"));
+                        check.fail(Errors.invalid("plan." + field, problem, "For the valid settings, run: omnirelay mesh experiments start --help")));
         check.requireReason(request.getOptions());
     }
 
@@ -74,7 +74,7 @@ public final class ExperimentHandlers {
         if (previousExperiment != null && previousExperiment.getState() == EXPERIMENT_STATE_RUNNING) {
             return Decision.refuse(Errors.precondition(
                     "experiment " + previousExperiment.getNumber() + " is still running",
-                    "wait for its end, or: omnirelay mesh experiments stop"));
+                    "Wait until it ends, or run: omnirelay mesh experiments stop"));
         }
         Experiment.Builder newExperiment = Experiment.newBuilder()
                 .setNumber(previousExperiment == null ? 1 : previousExperiment.getNumber() + 1)
@@ -86,8 +86,8 @@ public final class ExperimentHandlers {
                 request.getOptions().getDryRun() && request.getConfirmation().isEmpty();
         if (!requestsConfirmation && !request.getConfirmation().equals(confirmationCode)) {
             return Decision.refuse(Errors.precondition(
-                    "the confirmation is missing, or that of another plan or an earlier experiment",
-                    "a dry run answers with the right one"));
+                    "the confirmation code is missing, or belongs to another plan or an earlier experiment",
+                    "Send the request as a dry run to get the current code."));
         }
         return Decision.put(newExperiment
                 .setConfirmation(confirmationCode)

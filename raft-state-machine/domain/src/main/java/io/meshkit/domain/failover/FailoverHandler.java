@@ -29,7 +29,7 @@ public final class FailoverHandler {
 
     private static @Nullable ErrorDetail failOver(CommandContext context, FailOverClusterRequest request) {
         if (request.getTerm() != context.term()) {
-            return Errors.staleFence("the term", request.getTerm(), context.term());
+            return Errors.staleFence("the Raft term", request.getTerm(), context.term());
         }
         Cluster source = CLUSTER.get(context.view(), CLUSTER.ref(request.getId()));
         Cluster target = CLUSTER.get(context.view(), CLUSTER.ref(request.getTargetId()));
@@ -38,8 +38,8 @@ public final class FailoverHandler {
                 || source.getMeta().getModRevision() != request.getModRevision()
                 || !isAllowed(context, source, target)) {
             return Errors.precondition(
-                    "the failover from " + request.getId() + " to " + request.getTargetId() + " is outdated",
-                    "the leader will check the cluster again");
+                    "the automatic failover from " + request.getId() + " to " + request.getTargetId() + " was skipped, because its conditions no longer hold",
+                    "No action is needed. The leader will check the cluster again.");
         }
         Cluster.Builder promoted = target.toBuilder().setFailedOverAt(context.time());
         if (target.getState() != ClusterState.CLUSTER_STATE_ACTIVE) {

@@ -50,7 +50,7 @@ public record FailoverRules(Topology topology, List<ActionPolicy> policies) {
      * be invisible here, and their cluster would seem to be dead.
      */
     public Optional<String> exemption(Cluster cluster) {
-        if (!PEER.isReplicated(topology.record().getScope(), "")
+        if (!PEER.isReplicatedByDefault(topology.record().getScope())
                 && !cluster.getRegion().equals(topology.primary())) {
             return Optional.of(cluster.getId() + " is outside the primary region, and peers are not replicated");
         }

@@ -214,7 +214,7 @@ public final class CommandContext {
     /** Raises the feature level. The audit history records this, except for a new quorum's first level. */
     public void raiseFeatureLevel(int level, String version) {
         if (level <= counters.featureLevel) {
-            throw new IllegalStateException("feature level " + level + " after " + counters.featureLevel);
+            throw new IllegalStateException("feature level " + level + " is not above the current " + counters.featureLevel);
         }
         counters.featureLevel = level;
         // For a new quorum, also record the level at which it began.
@@ -250,7 +250,7 @@ public final class CommandContext {
      * that changes records in bulk.
      */
     public void applyCommandPolicies() {
-        applyPoliciesOf(Requests.rpcName(command), "");
+        applyPoliciesOf(Requests.rpcName(command));
     }
 
     /**
@@ -260,6 +260,11 @@ public final class CommandContext {
      */
     public void applyPoliciesOf(String rpcName, String cluster) {
         checks.collectPolicies(rpcName, "", cluster);
+    }
+
+    /** Applies the action policies of another RPC, for an effect that concerns no particular cluster. */
+    public void applyPoliciesOf(String rpcName) {
+        applyPoliciesOf(rpcName, "");
     }
 
     /** Creates a revision and an audit entry even if the command stages no change to a record. */
@@ -297,6 +302,10 @@ public final class CommandContext {
         }
     }
 
+    public void deleteMeta(byte[] key) {
+        overlay.delete(Tables.META, key);
+    }
+
     /** Returns the revision that the command gets if it changes anything. */
     public long nextRevision() {
         return nextRevision;
@@ -327,7 +336,7 @@ public final class CommandContext {
 
     public void failoverEpoch(long epoch) {
         if (epoch <= counters.failoverEpoch) {
-            throw new IllegalStateException("failover epoch " + epoch + " after " + counters.failoverEpoch);
+            throw new IllegalStateException("failover epoch " + epoch + " is not above the current " + counters.failoverEpoch);
         }
         counters.failoverEpoch = epoch;
     }

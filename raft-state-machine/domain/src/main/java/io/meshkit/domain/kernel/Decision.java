@@ -24,6 +24,10 @@ public sealed interface Decision<T extends Message> {
         return new Put<>(record, 0);
     }
 
+    static <T extends Message> Decision<T> putWithFailoverEpoch(T record, long failoverEpoch) {
+        return new Put<>(record, failoverEpoch);
+    }
+
     static <T extends Message> Decision<T> remove() {
         return new Remove<>();
     }

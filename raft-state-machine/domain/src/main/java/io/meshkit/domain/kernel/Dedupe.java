@@ -3,7 +3,6 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.outcomes.OutcomeAccount;
 import io.meshkit.domain.outcomes.StoredRejections;
@@ -14,7 +13,6 @@ import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
@@ -22,7 +20,6 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DedupeRow;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RegistryRecord;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -317,13 +314,5 @@ public final class Dedupe {
             }
         }
         return keysToCap.size() == rowsMax;
-    }
-
-    static ErrorDetail requestIdReusedError(String requestId) {
-        return Errors.ofField(
-                ErrorCode.INVALID_REQUEST,
-                "options.requestId",
-                "request id " + requestId + " was used for another mutation",
-                "make a new request id for every mutation");
     }
 }

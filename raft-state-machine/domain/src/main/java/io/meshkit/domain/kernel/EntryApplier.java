@@ -12,7 +12,6 @@ import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DocumentRules;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.AuditEntry;
@@ -169,8 +168,7 @@ public final class EntryApplier {
         }
         if (!Check.isRequestId(options.getRequestId())) {
             return rejected(request.validationError()
-                    .orElseGet(() -> Errors.invalid(
-                            "options.requestId", "the request id is missing", "the receiving node makes one")));
+                    .orElseGet(() -> CommandErrors.requestIdMissing()));
         }
         byte[] key = RowKeys.dedupe(request.caller().principal(), options.getRequestId());
         if (request.operation() instanceof ReplicateRequest) {
@@ -239,7 +237,7 @@ public final class EntryApplier {
         }
         MutationOptions options = Requests.options(request.operation());
         if (!earlierAttempt.getPayloadHash().equals(payloadHash)) {
-            return rejected(Dedupe.requestIdReusedError(options.getRequestId()));
+            return rejected(CommandErrors.requestIdReused(options.getRequestId()));
         }
         CommandOutcome outcome = Dedupe.replay(overlay, environment.kinds(), earlierAttempt, request.handler(), budget);
         if (!Authorization.mayNeedRedaction(request, outcome, counters.featureLevel)) {

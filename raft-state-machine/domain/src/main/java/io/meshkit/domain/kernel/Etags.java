@@ -1,8 +1,5 @@
 package io.meshkit.domain.kernel;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
@@ -33,29 +30,16 @@ public final class Etags {
     public static @Nullable ErrorDetail mismatchError(RecordRef<?> ref, RecordMeta meta, MutationOptions options) {
         String ifMatch = options.getIfMatch();
         if (!ifMatch.isEmpty() && !ifMatch.equals("*") && !ifMatch.equals(etagOf(meta))) {
-            return mismatchError(ref, meta, "etag is " + etagOf(meta) + ", not " + ifMatch);
+            return CommandErrors.revisionMismatch(ref, meta, "etag is " + etagOf(meta) + ", not " + ifMatch);
         }
         String ifNoneMatch = options.getIfNoneMatch();
         if (ifNoneMatch.equals("*") || ifNoneMatch.equals(etagOf(meta))) {
-            return Errors.alreadyExists(
-                    ref.kind().name(),
-                    ref.name(),
-                    meta.getModRevision(),
-                    "if_none_match " + ifNoneMatch + " excludes it: leave that out to change the record");
+            return CommandErrors.excludedByIfNoneMatch(ref, meta, ifNoneMatch);
         }
         long version = options.getExpectedVersion();
         if (version > 0 && version != meta.getVersion()) {
-            return mismatchError(ref, meta, "version is " + meta.getVersion() + ", not " + version);
+            return CommandErrors.revisionMismatch(ref, meta, "version is " + meta.getVersion() + ", not " + version);
         }
         return null;
-    }
-
-    private static ErrorDetail mismatchError(RecordRef<?> ref, RecordMeta meta, String difference) {
-        return RegistryException.detail(
-                        ErrorCode.REVISION_MISMATCH,
-                        "the " + difference + ", of " + ref.kind().name() + " " + ref.name(),
-                        "it changed since you read it: read it again and decide anew")
-                .setCurrentRevision(meta.getModRevision())
-                .build();
     }
 }

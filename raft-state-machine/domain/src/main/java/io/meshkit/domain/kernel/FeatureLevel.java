@@ -128,7 +128,7 @@ public final class FeatureLevel {
 
     /** Returns the error message for a state whose feature level this version does not support. */
     public static String unsupportedMessage(int level, String version) {
-        return "the quorum has reached feature level " + level + ", which this version does not know: it knows "
+        return "the quorum has reached feature level " + level + ", but this version supports only levels up to "
                 + NEWEST + ". Start this member with version " + version + " or a later one";
     }
 

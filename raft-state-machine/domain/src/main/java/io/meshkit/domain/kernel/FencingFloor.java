@@ -1,6 +1,5 @@
 package io.meshkit.domain.kernel;
 
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RegistryCounters;
@@ -101,9 +100,7 @@ public final class FencingFloor {
     public static @Nullable ErrorDetail checkNotTooHigh(long floor) {
         return floor <= MAX
                 ? null
-                : Errors.precondition(
-                        "revisions would continue at " + floor + ", which is too close to 2^53",
-                        "check this machine's clock, and the revision and time of the backup");
+                : CommandErrors.revisionTooHigh(floor);
     }
 
     private static long highestCounter(RegistryCounters counters) {

@@ -141,7 +141,7 @@ public final class Journal {
             }
             out.writeRawBytes(tail);
         } catch (IOException e) {
-            throw new IllegalStateException("writing to an array of the right size", e);
+            throw new IllegalStateException("failed to serialize into a preallocated array", e);
         }
         out.checkNoSpaceLeft();
         return bytes - HASH_FIELD_BYTES;

@@ -56,7 +56,7 @@ public final class KindCatalog {
         FieldDescriptor field = record.getOneofFieldDescriptor(
                 RegistryRecord.getDescriptor().getOneofs().getFirst());
         if (field == null) {
-            throw new IllegalArgumentException("no record of a known kind");
+            throw new IllegalArgumentException("the record is empty or of an unknown kind");
         }
         return field;
     }

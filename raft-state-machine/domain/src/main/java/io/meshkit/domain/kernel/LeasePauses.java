@@ -1,11 +1,8 @@
 package io.meshkit.domain.kernel;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
@@ -27,7 +24,7 @@ public final class LeasePauses {
     public static final String ALL = "";
 
     private static final String PREFIX = "lease-pause/";
-    private static final long RETRY_DELAY_MS_MAX = 1_000;
+    static final long RETRY_DELAY_MS_MAX = 1_000;
 
     private LeasePauses() {}
 
@@ -75,14 +72,7 @@ public final class LeasePauses {
         long remainingMs = Math.max(untilMs(context.view(), ALL), untilMs(context.view(), name)) - context.timeMs();
         return remainingMs <= 0
                 ? null
-                : RegistryException.detail(
-                                ErrorCode.NO_QUORUM,
-                                "a leader or worker from before the registry was restored may hold its lease for another "
-                                        + Math.ceilDiv(remainingMs, 1_000) + " s",
-                                "try again then; if all of them have stopped, an administrator can restore a new backup"
-                                        + " with --skip-lease-wait")
-                        .setRetryDelay(Times.duration(Math.min(remainingMs, RETRY_DELAY_MS_MAX)))
-                        .build();
+                : CommandErrors.leasesPaused(remainingMs);
     }
 
     private static long untilMs(StoreView view, String name) {

@@ -1,9 +1,7 @@
 package io.meshkit.domain.kernel;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
@@ -70,9 +68,6 @@ public final class LeaseRows {
         long max = context.limits().leasesMax();
         return context.hasRoom(COUNT_NAME, max)
                 ? null
-                : Errors.of(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "there are " + max + " leases already",
-                        "let peers and candidates that are gone leave");
+                : CommandErrors.tooManyLeases(max);
     }
 }

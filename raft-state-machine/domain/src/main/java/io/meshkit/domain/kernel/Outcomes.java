@@ -8,7 +8,6 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.WireField;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
@@ -68,10 +67,7 @@ public final class Outcomes {
     static CommandOutcome postponed(long revision) {
         return CommandOutcome.newBuilder()
                 .setPostponed(true)
-                .setRejection(Errors.of(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "too many mutations of large records are in progress",
-                        "retry with the same request id, and send fewer at a time"))
+                .setRejection(CommandErrors.postponed())
                 .setRevision(revision)
                 .build();
     }

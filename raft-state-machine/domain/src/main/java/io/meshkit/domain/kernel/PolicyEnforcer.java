@@ -1,10 +1,7 @@
 package io.meshkit.domain.kernel;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PolicyRequirement;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,27 +34,9 @@ final class PolicyEnforcer {
      * such rejections are audited, and leave the request id free for a corrected retry.
      */
     static @Nullable ErrorDetail checkRequirements(List<PolicyRequirement> requirements) {
-        List<String> unmetRequirements = new ArrayList<>();
-        List<String> remedies = new ArrayList<>();
-        String field = "";
-        for (PolicyRequirement requirement : requirements) {
-            if (requirement.getMet()) {
-                continue;
-            }
-            unmetRequirements.add("policy " + requirement.getPolicy() + " asks for " + requirement.getDetail());
-            String remedy = remedyFor(requirement.getKind());
-            if (!remedies.contains(remedy)) {
-                remedies.add(remedy);
-            }
-            field = field.isEmpty() ? optionFieldFor(requirement.getKind()) : field;
-        }
-        return unmetRequirements.isEmpty()
-                ? null
-                : Errors.ofField(
-                        ErrorCode.FORBIDDEN,
-                        field,
-                        String.join("; ", unmetRequirements),
-                        String.join("; ", remedies) + ". A dry run tells all that is asked");
+        List<PolicyRequirement> unmet =
+                requirements.stream().filter(requirement -> !requirement.getMet()).toList();
+        return unmet.isEmpty() ? null : CommandErrors.requirementsNotMet(unmet);
     }
 
     /**
@@ -69,32 +48,7 @@ final class PolicyEnforcer {
                 .filter(requirement -> requirement.getKind() != PolicyRequirement.Kind.APPROVAL)
                 .toList();
         return otherRequirements.size() == requirements.size()
-                ? Errors.ofField(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "options.requestApproval",
-                        "no policy wants an approval for this",
-                        "make the mutation without asking for one")
+                ? CommandErrors.approvalNotRequired()
                 : checkRequirements(otherRequirements);
-    }
-
-    private static String remedyFor(PolicyRequirement.Kind kind) {
-        return switch (kind) {
-            case REASON -> "say why: options.reason, header x-meshkit-reason, or --reason";
-            case APPROVAL ->
-                "ask for it with options.requestApproval, header x-meshkit-request-approval, or --request-approval; when it"
-                        + " is given, make exactly this mutation with options.approvalId, header x-meshkit-approval, or"
-                        + " --approval";
-            case TICKET -> "name the change ticket: options.changeTicket, header x-meshkit-change-ticket, or --ticket";
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("a requirement of no kind");
-        };
-    }
-
-    private static String optionFieldFor(PolicyRequirement.Kind kind) {
-        return switch (kind) {
-            case REASON -> "options.reason";
-            case TICKET -> "options.changeTicket";
-            case APPROVAL -> "options.approvalId";
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("a requirement of no kind");
-        };
     }
 }

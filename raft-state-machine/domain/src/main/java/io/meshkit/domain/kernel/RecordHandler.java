@@ -1,10 +1,9 @@
 package io.meshkit.domain.kernel;
-import io.meshkit.domain.rpc.Requests;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
@@ -91,7 +90,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
             Rule<Q, T> rule) {
         CreatingRule<Q, T> ruleForExistingRecord = (context, message, current) -> {
             if (current == null) {
-                throw new IllegalStateException("a missing record reached the rule");
+                throw new IllegalStateException("the record to change does not exist");
             }
             return rule.decide(context, message, current);
         };
@@ -147,7 +146,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
             case Step.Done(Message record, byte[] row, RecordMeta meta, boolean removed) ->
                 new Reply.Accepted(
                         response.newBuilderForType().setField(responseRecordField, record),
-                        removed ? "" : Etags.etagOf(meta),
+                        removed ? Reply.NO_ETAG : Etags.etagOf(meta),
                         meta.getModRevision(),
                         recordIsFirstResponseField ? new Reply.EncodedField(responseRecordField, row) : null);
         };
@@ -232,7 +231,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
             return done(current, currentRow, false);
         }
         if (context.hasChanged(ref)) {
-            return new Step.Refused(changedTwiceError(ref));
+            return new Step.Refused(CommandErrors.changedTwice(ref));
         }
         if (current == null && !context.hasRoom(kind.name(), kind.countMax(context.limits()))) {
             return new Step.Refused(kind.limitReachedError(context));
@@ -252,10 +251,10 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
 
     private Step remove(CommandContext context, RecordRef<T> ref, @Nullable T current, byte @Nullable [] currentRow) {
         if (current == null || currentRow == null) {
-            throw new IllegalStateException("removal of a missing " + kind.name());
+            throw new IllegalStateException("cannot remove a missing " + kind.name());
         }
         if (context.hasChanged(ref)) {
-            return new Step.Refused(changedTwiceError(ref));
+            return new Step.Refused(CommandErrors.changedTwice(ref));
         }
         context.remove(ref, current, currentRow);
         return done(current, currentRow, true);
@@ -263,12 +262,5 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
 
     private Step done(T record, byte[] row, boolean removed) {
         return new Step.Done(record, row, kind.meta(record), removed);
-    }
-
-    private ErrorDetail changedTwiceError(RecordRef<T> ref) {
-        return Errors.of(
-                ErrorCode.INVALID_REQUEST,
-                kind.name() + " " + ref.name() + " changes more than once in the transaction",
-                "make it one operation");
     }
 }

@@ -2,12 +2,10 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
@@ -66,10 +64,7 @@ public interface RecordKind<T extends Message> {
 
     /** Returns the error for a new record once there are {@link #countMax} of this kind. */
     default ErrorDetail limitReachedError(CommandContext context) {
-        return Errors.of(
-                ErrorCode.LIMIT_EXCEEDED,
-                "there are " + countMax(context.limits()) + " " + Errors.plural(name()) + " already",
-                "remove some that are no longer needed");
+        return CommandErrors.tooManyRecords(countMax(context.limits()), name());
     }
 
     /** Returns an error if a quota forbids another record in this one's namespace, otherwise null. */
@@ -124,6 +119,11 @@ public interface RecordKind<T extends Message> {
      */
     default boolean isReplicated(ReplicationScope scope, String name) {
         return ReplicatedScope.SELECTABLE_KINDS.contains(name()) && ReplicatedScope.includesKind(scope, name());
+    }
+
+    /** Returns true if the scope replicates the records of this kind whose names have no special rule. */
+    default boolean isReplicatedByDefault(ReplicationScope scope) {
+        return isReplicated(scope, "");
     }
 
     /** Returns true if changing such a record may change a caller's permissions. */

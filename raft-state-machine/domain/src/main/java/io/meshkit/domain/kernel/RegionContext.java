@@ -1,10 +1,6 @@
 package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.ErrorDetail;
@@ -28,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * consider regions. Not thread-safe.
  */
 public final class RegionContext {
-    private static final long RETRY_DELAY_MS = 100;
+    static final long RETRY_DELAY_MS = 100;
 
     /** A primary needs hours at its highest rate to count this far, so a forced failover rarely loses as much. */
     private static final long UNREPLICATED_NUMBERS_MAX = 10_000_000_000L;
@@ -102,17 +98,13 @@ public final class RegionContext {
             return null;
         }
         if (touchesLocal && command instanceof TransactRequest) {
-            return Errors.precondition(
-                    "the transaction names both replicated records and records of this region alone",
-                    "split it: other regions would get only a part of it");
+            return CommandErrors.mixedTransaction();
         }
         ErrorDetail error = checkMayWrite();
         // Leases must expire even while writes are fenced, or a dead client would keep what its lease holds.
         return error != null || !row().getFenced() || command instanceof SettleLeasesRequest
                 ? error
-                : Errors.precondition(
-                        "an operator has fenced the writes of region " + row().getName(),
-                        "to allow them again: omnirelay mesh replication unfence");
+                : CommandErrors.writesFenced(row().getName());
     }
 
     /** Returns an error if this region may not change replicated records now, otherwise null. */
@@ -122,12 +114,7 @@ public final class RegionContext {
         }
         if (row().getWritesStopped()) {
             Failover failover = Topology.of(view).record().getFailover();
-            return RegistryException.detail(
-                            ErrorCode.NO_QUORUM,
-                            "writes pause for the failover from " + failover.getFrom() + " to " + failover.getTo(),
-                            "try again in a moment; omnirelay mesh replication status shows how far it is")
-                    .setRetryDelay(Times.duration(RETRY_DELAY_MS))
-                    .build();
+            return CommandErrors.writesPaused(failover);
         }
         return row().getRole() == RegionRole.REGION_ROLE_PRIMARY
                 ? null

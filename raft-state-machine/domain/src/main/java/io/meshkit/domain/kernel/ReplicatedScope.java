@@ -31,8 +31,8 @@ public final class ReplicatedScope {
 
     /** Returns true if any scope can cover records of the kind. */
     public static boolean canBeReplicated(RecordKind<?> kind) {
-        // The default scope is the widest one. The empty string stands for any record name.
-        return kind.isReplicated(ReplicationScope.getDefaultInstance(), "");
+        // The default scope is the widest one.
+        return kind.isReplicatedByDefault(ReplicationScope.getDefaultInstance());
     }
 
     public static boolean coversShards(ReplicationScope scope, String namespace) {
@@ -54,16 +54,10 @@ public final class ReplicatedScope {
                         field + ".kinds",
                         scope.getKindsCount(),
                         i -> check.that(
-                                SELECTABLE_KINDS.contains(scope.getKinds(i)),
-                                field + ".kinds",
-                                "the kind " + Check.quote(scope.getKinds(i)) + " cannot be chosen",
-                                "some of: " + String.join(", ", SELECTABLE_KINDS)))
+                                SELECTABLE_KINDS.contains(scope.getKinds(i)), () -> CommandErrors.kindNotReplicable(field, scope.getKinds(i))))
                 .ids(field + ".namespaces", scope.getNamespacesList())
                 .that(
-                        scope.getNamespacesCount() == 0 || includesKind(scope, "shard"),
-                        field + ".namespaces",
-                        "namespaces are named, but shards are not replicated",
-                        "add the kind shard, or name no namespace");
+                        scope.getNamespacesCount() == 0 || includesKind(scope, "shard"), () -> CommandErrors.namespacesWithoutShards(field));
     }
 
     /** Returns true if the scope includes the kind. A scope that lists no kinds includes all of them. */

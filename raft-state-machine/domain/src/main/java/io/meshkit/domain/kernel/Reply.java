@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * committed, or an error, in which case they are discarded.
  */
 public sealed interface Reply {
+    /** The etag of a response that is not about one existing record. */
+    String NO_ETAG = "";
+
     /**
      * A successful reply.
      *
@@ -30,6 +33,11 @@ public sealed interface Reply {
             @Nullable EncodedField encodedFirstField) implements Reply {
         public Accepted(Message.Builder response, String etag, long lastRevision) {
             this(response, etag, lastRevision, null);
+        }
+
+        /** Accepts a command that is about no single record. If it changes nothing, it reports the current revision. */
+        public static Accepted atCurrentRevision(Message.Builder response, CommandContext context) {
+            return new Accepted(response, NO_ETAG, context.nextRevision() - 1);
         }
 
         /** Serializes the response. Its builder must not be used afterwards. */

@@ -66,7 +66,7 @@ public final class StateRows {
         try {
             return StateRow.parseFrom(row);
         } catch (InvalidProtocolBufferException e) {
-            throw new StorageException("the state row is unreadable", e);
+            throw new StorageException("failed to parse the registry's metadata in the store", e);
         }
     }
 

@@ -63,7 +63,7 @@ record StoredOutcome(CommandOutcome outcome, long recordRevision) {
         AuditEntry entry = Journal.get(view, recordRevision);
         if (entry == null || entry.getChangesCount() != 1) {
             throw new IllegalStateException(
-                    "an outcome refers to the only change of revision " + recordRevision + ", which there is not");
+                    "a stored response refers to the journal entry of revision " + recordRevision + ", which is missing or does not have exactly one change");
         }
         RegistryRecord record = recordOf(entry);
         return (Message) record.getField(record.getOneofFieldDescriptor(KIND));

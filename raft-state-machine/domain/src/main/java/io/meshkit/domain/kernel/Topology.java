@@ -1,10 +1,8 @@
 package io.meshkit.domain.kernel;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
@@ -114,27 +112,12 @@ public record Topology(Replication record) {
 
     /** Returns the error with which a recovered region refuses calls until it follows the primary. */
     public static ErrorDetail recoveringError(String localRegion) {
-        return Errors.of(
-                ErrorCode.NO_QUORUM,
-                "region " + localRegion
-                        + " was recovered, and serves no clients until it has copied the primary's records and"
-                        + " revocations",
-                "use another region, or retry later; omnirelay mesh replication status shows what it is waiting for");
+        return CommandErrors.regionRecovering(localRegion);
     }
 
     /** Returns the error with which a follower region redirects a write to the primary. */
     public ErrorDetail redirectError(String localRegion) {
         ErrorDetail.Primary address = primaryAddress();
-        List<String> nodes = address.getNodesList().stream()
-                .map(node ->
-                        node.getHost() + ":" + (node.getHttpsPort() > 0 ? node.getHttpsPort() : node.getGrpcPort()))
-                .toList();
-        return Errors.precondition(
-                        "region " + localRegion + " does not take this: the primary is " + primary() + ", since epoch "
-                                + epoch(),
-                        "send it to " + String.join(" or ", nodes))
-                .toBuilder()
-                .setPrimary(address)
-                .build();
+        return CommandErrors.notPrimary(localRegion, this, address);
     }
 }

@@ -2,7 +2,6 @@ package io.meshkit.domain.leadership;
 
 import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -14,7 +13,6 @@ import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
@@ -103,16 +101,10 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
             return putIfItFits(context, current, updatedScope.build());
         }
         if (!request.getQueue()) {
-            return Decision.refuse(Errors.precondition(
-                    "scope " + updatedScope.getScope() + " is led by " + updatedScope.getLeaderId(),
-                    "set queue to wait for it, or try again later"));
+            return Decision.refuse(LeadershipErrors.hasLeader(updatedScope));
         }
         if (updatedScope.getCandidatesCount() >= DomainLimits.LEADERSHIP_CANDIDATES_MAX) {
-            return Decision.refuse(Errors.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    DomainLimits.LEADERSHIP_CANDIDATES_MAX + " candidates wait for scope " + updatedScope.getScope()
-                            + " already",
-                    "try again when some have left"));
+            return Decision.refuse(LeadershipErrors.tooManyCandidates(updatedScope.getScope()));
         }
         return putIfItFits(
                 context, current, updatedScope.addCandidates(candidate).build());
@@ -126,11 +118,7 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
                 || (current != null && labelChars(updated) <= labelChars(current));
         return fits
                 ? Decision.put(updated)
-                : Decision.refuse(Errors.of(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "scope " + updated.getScope() + " would take " + updated.getSerializedSize()
-                                + " bytes with its candidates, and the limit is " + DomainLimits.LEADERSHIP_BYTES_MAX,
-                        "give the candidates fewer or shorter labels"));
+                : Decision.refuse(LeadershipErrors.tooLarge(updated));
     }
 
     private static long labelChars(Leadership scope) {

@@ -2,8 +2,6 @@ package io.meshkit.domain.leadership;
 
 import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Leadership;
@@ -33,20 +31,10 @@ public final class Fencing {
         Leadership leadership = LEADERSHIP.get(view, LEADERSHIP.ref(scope));
         long currentToken = leadership == null ? 0 : leadership.getFencingToken();
         if (options.getFencingToken() != currentToken) {
-            return Errors.ofField(
-                    ErrorCode.STALE_FENCING_TOKEN,
-                    FIELD,
-                    "the fencing token of scope " + scope + " is "
-                            + (leadership == null ? "none: the scope does not exist" : currentToken) + ", not "
-                            + options.getFencingToken(),
-                    "another leader was elected since: stop, and campaign again");
+            return LeadershipErrors.staleToken(options.getFencingToken(), scope, leadership);
         }
         if (leadership == null || leadership.getLeaderId().isEmpty()) {
-            return Errors.ofField(
-                    ErrorCode.LEASE_EXPIRED,
-                    FIELD,
-                    "the holder of token " + currentToken + " leads scope " + scope + " no more",
-                    "its lease ended or it resigned: stop, and campaign again");
+            return LeadershipErrors.leadershipEnded(currentToken, scope);
         }
         return null;
     }

@@ -68,9 +68,7 @@ public final class LeadershipHandlers {
             CommandContext context, DeleteLeadershipRequest request, Leadership current) {
         return current.getLeaderId().isEmpty()
                 ? Decision.remove()
-                : Decision.refuse(Errors.precondition(
-                        "scope " + current.getScope() + " is led by " + current.getLeaderId(),
-                        "let the leader resign first"));
+                : Decision.refuse(LeadershipErrors.deletionWithLeader(current));
     }
 
     /** Returns the lease id of the given leader or waiting candidate; 0 if it is neither. */

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeadershipKind extends AbstractRecordKind<Leadership> {
     public static final LeadershipKind LEADERSHIP = new LeadershipKind();
 
+    private static final long NO_FENCING_TOKEN = 0;
+
     private LeadershipKind() {
         super(
                 RegistryRecord.RecordCase.LEADERSHIP,
@@ -60,8 +62,7 @@ public final class LeadershipKind extends AbstractRecordKind<Leadership> {
         TreeSet<Long> previousLeases = leaseIds(before);
         for (LeadershipCandidate candidate : after.getCandidatesList()) {
             if (!previousLeases.contains(candidate.getLeaseId())) {
-                // A waiting candidate has no fencing token yet, hence the 0.
-                putLease(context, after, candidate.getLeaseId(), candidate.getCandidateId(), candidate.getTtl(), 0);
+                putLease(context, after, candidate.getLeaseId(), candidate.getCandidateId(), candidate.getTtl(), NO_FENCING_TOKEN);
             }
         }
     }

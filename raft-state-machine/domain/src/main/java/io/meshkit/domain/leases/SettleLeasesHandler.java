@@ -1,12 +1,12 @@
 package io.meshkit.domain.leases;
 
 import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
-import static io.meshkit.domain.workers.WorkerKind.WORKER;
 import static io.meshkit.domain.peers.PeerKind.PEER;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeaseRows;
@@ -50,25 +50,22 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
 
     @Override
     public void check(SettleLeasesRequest request, Check check) {
-        check.that(request.getStepsCount() > 0, "steps", "there are no steps", "name at least one")
+        check.that(request.getStepsCount() > 0, () -> Errors.emptyList("steps"))
                 .atMost(DomainLimits.LEASE_STEPS_MAX, request.getStepsCount(), "steps", "elements");
         TreeSet<Long> seenLeaseIds = new TreeSet<>();
         for (LeaseStep step : request.getStepsList()) {
             check.known("steps.kind", step.getKind())
-                    .that(step.getLeaseId() > 0, "steps.leaseId", "lease " + step.getLeaseId(), "an id ≥ 1")
-                    .that(seenLeaseIds.add(step.getLeaseId()), "steps.leaseId", "a lease has two steps", "one each")
+                    .that(step.getLeaseId() > 0, () -> Errors.notPositive("steps.leaseId", step.getLeaseId()))
+                    .that(seenLeaseIds.add(step.getLeaseId()), () -> Errors.duplicate("steps.leaseId", "lease", Long.toString(step.getLeaseId())))
                     .that(
-                            step.getKind() != LeaseStep.Kind.CHECKPOINT || step.getRemainingMs() > 0,
-                            "steps.remainingMs",
-                            "remaining is " + step.getRemainingMs(),
-                            "> 0 ms");
+                            step.getKind() != LeaseStep.Kind.CHECKPOINT || step.getRemainingMs() > 0, () -> Errors.notPositive("steps.remainingMs", step.getRemainingMs()));
         }
     }
 
     @Override
     public Reply decide(CommandContext context, SettleLeasesRequest request) {
         if (request.getTerm() != context.term()) {
-            return new Reply.Rejected(Errors.staleFence("the term", request.getTerm(), context.term()));
+            return new Reply.Rejected(Errors.staleFence("the Raft term", request.getTerm(), context.term()));
         }
         SettleLeasesResponse.Builder response = SettleLeasesResponse.newBuilder();
         TreeMap<String, TreeSet<Long>> expiredLeasesByElection = new TreeMap<>();
@@ -85,9 +82,7 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
             Leadership election = requireRecord(context, LEADERSHIP, LEADERSHIP.ref(name));
             context.change(LEADERSHIP.ref(name), election, Elections.withoutLeases(context, election, leases));
         });
-        // The response is about no single record, so it has no etag. The last argument is the current revision, which
-        // is reported if nothing changed.
-        return new Reply.Accepted(response, "", context.nextRevision() - 1);
+        return Reply.Accepted.atCurrentRevision(response, context);
     }
 
     /** Estimates the bytes that the step adds to the change history: the lease's record, before and after. */
@@ -140,7 +135,7 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
                     setPeerStatus(context, lease, PeerStatus.PEER_STATUS_SUSPECT);
                 }
             }
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("an unchecked step: " + step);
+            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("unknown kind of lease step: " + step);
         }
         return true;
     }
@@ -164,7 +159,7 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
     private static <T extends Message> T requireRecord(CommandContext context, RecordKind<T> kind, RecordRef<T> ref) {
         T record = kind.get(context.view(), ref);
         if (record == null) {
-            throw new StorageException("a lease belongs to the missing " + kind.name() + " " + ref.name());
+            throw new StorageException("the store is inconsistent: a lease belongs to the missing " + kind.name() + " " + ref.name());
         }
         return record;
     }

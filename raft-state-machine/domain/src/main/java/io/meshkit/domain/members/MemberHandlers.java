@@ -50,14 +50,14 @@ public final class MemberHandlers {
                         : Decision.refuse(Errors.of(
                                 ErrorCode.ALREADY_EXISTS,
                                 requestedMember.getNode() + " was a member of the quorum before",
-                                "empty its data directory and give it an id that no member ever had"));
+                                "Node ids cannot be reused. Empty the node's data directory, and give it a new id."));
             case STATE_UNSPECIFIED ->
                 previousState == State.JOINING
                         ? Decision.remove()
                         : Decision.refuse(Errors.precondition(
-                                requestedMember.getNode() + " is not joining", "only who is joining can fail to join"));
+                                "cannot cancel the join of " + requestedMember.getNode() + ", because it is not joining", "To see the state of the members, run: omnirelay quorum status"));
             case MEMBER, LEAVING, REMOVED -> Decision.put(requestedMember);
-            case UNRECOGNIZED -> throw new IllegalStateException("checked before: " + requestedMember.getState());
+            case UNRECOGNIZED -> throw new IllegalStateException("unknown member state: " + requestedMember.getState());
         };
     }
 }

@@ -130,9 +130,8 @@ public final class OutcomeAccount {
                 ? null
                 : RegistryException.detail(
                                 ErrorCode.OVERLOADED,
-                                "the mutation would change nothing, and the outcomes that are stored for this"
-                                        + " principal's retries already take " + limits.outcomeBytesMax() + " bytes",
-                                "stop repeating mutations that change nothing or are rejected; others are still accepted")
+                                "the caller has sent too many rejected or no-op mutations: their responses, which are" + " stored for retries, have reached the limit of " + limits.outcomeBytesMax() + " bytes",
+                                "Stop repeating mutations that change nothing or are rejected." + " Other mutations are still accepted.")
                         .setRetryDelay(Times.duration(firstExpiryMs - timeMs))
                         .build();
     }

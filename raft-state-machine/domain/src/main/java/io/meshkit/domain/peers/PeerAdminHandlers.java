@@ -5,7 +5,6 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -55,11 +54,11 @@ public final class PeerAdminHandlers {
     }
 
     private static Decision<Peer> cordon(CommandContext context, CordonPeerRequest request, Peer peer) {
-        return transitionTo(peer, PeerTransition.CORDON, "cordoned", "resume it first");
+        return transitionTo(peer, PeerTransition.CORDON, "cordoned", "Resume it first.");
     }
 
     private static Decision<Peer> uncordon(CommandContext context, UncordonPeerRequest request, Peer peer) {
-        return transitionTo(peer, PeerTransition.UNCORDON, "uncordoned", "resume makes it active again");
+        return transitionTo(peer, PeerTransition.UNCORDON, "uncordoned", "To reactivate it, resume it instead.");
     }
 
     private static Decision<Peer> drain(CommandContext context, DrainPeerRequest request, Peer peer) {
@@ -74,7 +73,7 @@ public final class PeerAdminHandlers {
      */
     private static Decision<Peer> beginDrain(Peer peer, boolean handOver) {
         if (!PeerTransition.BEGIN_DRAIN.isAllowedFrom(peer.getAdminState())) {
-            return rejectTransition(peer, "drained again", "resume it first");
+            return rejectTransition(peer, "drained again", "Resume it first.");
         }
         return Decision.put(peer.toBuilder()
                 .setAdminState(PeerTransition.BEGIN_DRAIN.target())
@@ -84,7 +83,7 @@ public final class PeerAdminHandlers {
 
     static Decision<Peer> completeDrain(CommandContext context, Peer peer) {
         if (!PeerTransition.COMPLETE_DRAIN.isAllowedFrom(peer.getAdminState())) {
-            return rejectTransition(peer, "reported as drained", "begin the drain first");
+            return rejectTransition(peer, "reported as drained", "Start the drain first.");
         }
         if (peer.getAdminState() == PeerTransition.COMPLETE_DRAIN.target()) {
             return Decision.put(peer);
@@ -99,7 +98,7 @@ public final class PeerAdminHandlers {
         if (peer.getQuarantined()) {
             return rejectQuarantined(peer, "resumed");
         }
-        return transitionTo(peer, PeerTransition.RESUME, "resumed", "uncordon it");
+        return transitionTo(peer, PeerTransition.RESUME, "resumed", "Uncordon it instead.");
     }
 
     /** A quarantine is stored as a drain plus a flag, so all code that avoids draining peers avoids this peer too. */
@@ -120,8 +119,7 @@ public final class PeerAdminHandlers {
     }
 
     static Decision<Peer> rejectQuarantined(Peer peer, String action) {
-        return Decision.refuse(Errors.precondition(
-                "peer " + peer.getId() + " is quarantined and cannot be " + action, "unquarantine it first"));
+        return Decision.refuse(PeerErrors.quarantined(peer, action));
     }
 
     private static Decision<Peer> transitionTo(Peer peer, PeerTransition transition, String action, String hint) {
@@ -145,7 +143,7 @@ public final class PeerAdminHandlers {
         }
         String state = peer.getAdminState().name().substring("PEER_ADMIN_STATE_".length());
         return Decision.refuse(
-                Errors.precondition("peer " + peer.getId() + " is " + state + " and cannot be " + action, hint));
+                PeerErrors.illegalTransition(peer, state, action, hint));
     }
 
     private static IllegalStateException unknownAdminState(Peer peer) {

@@ -1,6 +1,7 @@
 package io.meshkit.domain.peers;
 
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerHealth;
 import java.util.List;
@@ -36,12 +37,8 @@ final class PeerChecks {
     }
 
     private static void checkHealth(PeerHealth health, Check check) {
-        // Each check names the field. This one adds the error message and a hint at what is expected.
         check.that(
-                        health.getPending() >= 0,
-                        "peer.health.pending",
-                        "pending is " + health.getPending(),
-                        "a number of requests, ≥ 0")
+                        health.getPending() >= 0, () -> Errors.negative("peer.health.pending", health.getPending()))
                 .number("peer.health.latencyP99Ms", health.getLatencyP99Ms(), 0, Double.MAX_VALUE)
                 .number("peer.health.errorRate", health.getErrorRate(), 0, 1)
                 .number("peer.health.backpressure", health.getBackpressure(), 0, 1);

@@ -105,7 +105,7 @@ public final class PeerHandlers {
         }
         if (request.hasDown()) {
             checkDown(request.getDown(), check);
-            check.that(!request.hasLeaseTtl(), "leaseTtl", "a peer that is down has no lease", "leave out leaseTtl");
+            check.that(!request.hasLeaseTtl(), PeerErrors::downWithLease);
         }
     }
 
@@ -139,9 +139,7 @@ public final class PeerHandlers {
         }
         if (request.hasDown() && current.getStatus() != PeerStatus.PEER_STATUS_LEFT) {
             // A process that failed to start must not overwrite the record of a running one with the same id.
-            return Decision.refuse(Errors.precondition(
-                    "peer " + current.getId() + " has not left, so it cannot be registered as down",
-                    "give the reason to LeavePeer instead"));
+            return Decision.refuse(PeerErrors.downBeforeLeaving(current));
         }
         // The fields that the registry manages keep their values. handsOver is true while a draining peer's shards are
         // being moved away.
@@ -160,11 +158,7 @@ public final class PeerHandlers {
         }
         boolean mayReplace = request.getReplace() || Etags.requiresExistingRecord(request.getOptions());
         if (!mayReplace && !PEER.sameContent(current, updatedPeer.build())) {
-            return Decision.refuse(Errors.alreadyExists(
-                    "peer",
-                    current.getId(),
-                    current.getMeta().getModRevision(),
-                    "give its etag as if_match to replace its description, or update single fields"));
+            return Decision.refuse(PeerErrors.alreadyExists(current));
         }
         if (request.hasLeaseTtl() || current.getStatus() == PeerStatus.PEER_STATUS_LEFT) {
             updatedPeer.setStatus(PeerStatus.PEER_STATUS_ALIVE);
@@ -204,7 +198,7 @@ public final class PeerHandlers {
         if (request.getLeaseId() > 0 && request.getLeaseId() != lease) {
             return Decision.refuse(Errors.leaseExpired(
                     request.getLeaseId(),
-                    "peer " + current.getId() + " has " + (lease == 0 ? "none" : "lease " + lease)));
+                    "peer " + current.getId() + " has " + (lease == 0 ? "no lease" : "lease " + lease)));
         }
         if (!request.hasDown() && current.getStatus() == PeerStatus.PEER_STATUS_LEFT) {
             return Decision.put(current);
@@ -249,10 +243,7 @@ public final class PeerHandlers {
     private static void checkLabels(LabelPeerRequest request, Check check) {
         check.id("id", request.getId())
                 .that(
-                        request.getSetCount() + request.getRemoveCount() > 0,
-                        "set",
-                        "no label is named",
-                        "name labels to set or to remove");
+                        request.getSetCount() + request.getRemoveCount() > 0, PeerErrors::noLabels);
         Labels.check(request.getSetMap(), "set", request.getRemoveList(), "remove", check);
     }
 
@@ -278,6 +269,6 @@ public final class PeerHandlers {
         if (cluster.isEmpty() || CLUSTER.exists(context.view(), CLUSTER.ref(cluster))) {
             return null;
         }
-        return Errors.missingReference("peer.clusterId", "cluster", cluster, "create the cluster first");
+        return PeerErrors.clusterNotFound(cluster);
     }
 }

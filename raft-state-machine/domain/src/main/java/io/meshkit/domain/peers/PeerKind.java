@@ -2,7 +2,6 @@ package io.meshkit.domain.peers;
 
 import com.google.protobuf.Timestamp;
 import io.meshkit.api.DownReasons;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
@@ -12,7 +11,6 @@ import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.v1.DownReason;
@@ -170,9 +168,6 @@ public final class PeerKind extends AbstractRecordKind<Peer> {
         if (context.featureLevel() < FeatureLevel.PEER_LIMIT) {
             return super.limitReachedError(context);
         }
-        return Errors.of(
-                ErrorCode.LIMIT_EXCEEDED,
-                "the registry has " + context.count(this) + " peers, and its limit is " + countMax(context.limits()),
-                "deregister peers that are no longer needed, or raise limits.peers-max on every node");
+        return PeerErrors.tooManyPeers(context.count(this), countMax(context.limits()));
     }
 }

@@ -2,7 +2,6 @@ package io.meshkit.domain.peers;
 
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +22,7 @@ public final class PeerShardCheck {
             return null;
         }
         return ownedCount == 0 && ledCount == 0
-                ? Errors.precondition(
-                        "peer " + peer + " still holds " + IndexScans.formatCount(heldCount) + " shards",
-                        "wait until its worker has let them go, or its lease has ended")
-                : Errors.precondition(
-                        "peer " + peer + " owns " + IndexScans.formatCount(ownedCount) + " and leads "
-                                + IndexScans.formatCount(ledCount) + " shards",
-                        "assign its shards to other peers first");
+                ? PeerErrors.holdsShards(peer, heldCount)
+                : PeerErrors.ownsShards(peer, ownedCount, ledCount);
     }
 }

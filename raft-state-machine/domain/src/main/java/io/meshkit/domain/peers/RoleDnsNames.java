@@ -31,7 +31,7 @@ public final class RoleDnsNames {
                 && DnsSpellings.needsRow(context, oldRole)
                 && oldRole.equals(ROLES.stored(view, oldRole))
                 && !PeerIndexes.hasRole(view, oldRole)) {
-            context.putMeta(ROLES.key(oldRole), null);
+            context.deleteMeta(ROLES.key(oldRole));
         }
         if (DnsSpellings.needsRow(context, role) && !isLoading(context) && resolve(view, role) == null) {
             context.putMeta(ROLES.key(role), StringValue.of(role));

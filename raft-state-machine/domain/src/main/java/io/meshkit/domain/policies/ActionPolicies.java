@@ -104,7 +104,7 @@ public final class ActionPolicies implements Policies {
                                 .setMet(problem.isEmpty())
                                 .setDetail(required.getDetail() + (problem.isEmpty() ? "" : ", and " + problem));
                     }
-                    case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("a requirement of no kind");
+                    case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("unknown kind of policy requirement");
                 }
                 requirements.add(requirement.build());
             }
@@ -171,7 +171,7 @@ public final class ActionPolicies implements Policies {
         ActionPolicy policy = byId.get(id);
         if (policy == null) {
             // The id was collected from a different version of the state, which is a bug in the caller.
-            throw new IllegalStateException("policy " + id + " is of another state");
+            throw new IllegalStateException("policy " + id + " is not among the loaded policies");
         }
         return policy;
     }

@@ -3,7 +3,6 @@ package io.meshkit.domain.policies;
 import static io.meshkit.domain.policies.ApprovalKind.APPROVAL;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.Authorization;
 import io.meshkit.domain.kernel.CommandContext;
@@ -16,7 +15,6 @@ import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApprovalMutationResponse;
 import io.meshkit.v1.ApprovalVote;
@@ -96,12 +94,9 @@ public final class ApprovalHandlers {
             if (approval == null) {
                 // A caller that may not read approvals gets FORBIDDEN instead of learning that this one does not exist.
                 if (!Approvals.mayRead(context, ref.name(), null)) {
-                    Authorization.recordDenial(context, forbiddenError(ref.name()));
+                    Authorization.recordDenial(context, PolicyErrors.approvalForbidden(ref.name()));
                 }
-                return new Reply.Rejected(Errors.of(
-                        ErrorCode.NOT_FOUND,
-                        "approval " + ref.name() + " does not exist",
-                        "it was used, was rejected or has expired: the audit history tells; or list those that exist"));
+                return new Reply.Rejected(PolicyErrors.approvalNotFound(ref.name()));
             }
             ErrorDetail mutationError = approval.getRequester().equals(context.principal())
                     ? null
@@ -118,7 +113,7 @@ public final class ApprovalHandlers {
             Approval result = updatedApproval == null ? approval : updatedApproval;
             return new Reply.Accepted(
                     ApprovalMutationResponse.newBuilder().setApproval(result),
-                    updatedApproval == null ? "" : Etags.etagOf(result.getMeta()),
+                    updatedApproval == null ? Reply.NO_ETAG : Etags.etagOf(result.getMeta()),
                     result.getMeta().getModRevision());
         }
     }
@@ -127,14 +122,10 @@ public final class ApprovalHandlers {
             CommandContext context, Approval approval, @Nullable ErrorDetail error) {
         String approver = context.principal();
         if (approval.getRequester().equals(approver)) {
-            return Errors.of(
-                    ErrorCode.FORBIDDEN,
-                    approver + " asked for approval " + approval.getId() + " and cannot give it",
-                    "somebody else must approve it");
+            return PolicyErrors.selfApproval(approval);
         }
         if (Approvals.isExpired(approval, context)) {
-            return Errors.precondition(
-                    "approval " + approval.getId() + " has expired", approval.getRequester() + " can ask again");
+            return PolicyErrors.approvalExpired(approval);
         }
         if (error != null) {
             return error;
@@ -144,9 +135,7 @@ public final class ApprovalHandlers {
             return null;
         }
         if (approval.getApprovedByCount() >= DomainLimits.APPROVALS_REQUIRED_MAX) {
-            return Errors.precondition(
-                    "approval " + approval.getId() + " has " + approval.getApprovedByCount() + " already",
-                    approval.getRequester() + " can use it");
+            return PolicyErrors.enoughApprovals(approval);
         }
         ApprovalVote.Builder vote = ApprovalVote.newBuilder()
                 .setPrincipal(approver)
@@ -178,7 +167,7 @@ public final class ApprovalHandlers {
             CommandContext context, Approval approval, Function<Message, CommandHandler<?>> handlers) {
         Command command = ApprovalKind.mutation(context.view(), approval.getId());
         if (command == null) {
-            throw new IllegalStateException("approval " + approval.getId() + " without its mutation");
+            throw new IllegalStateException("approval " + approval.getId() + " has no stored mutation");
         }
         Message mutation = Operations.operation(command);
         Authorization.Trial trial = Authorization.runTrial(context, handlers.apply(mutation), mutation);
@@ -187,30 +176,11 @@ public final class ApprovalHandlers {
             Authorization.recordDenial(
                     context,
                     Approvals.mayRead(context, approval.getId(), approval)
-                            ? wrapError(
+                            ? PolicyErrors.mutationWouldFail(
                                     approval, forbidden.toBuilder().clearField().build())
-                            : forbiddenError(approval.getId()));
+                            : PolicyErrors.approvalForbidden(approval.getId()));
         }
         ErrorDetail error = trial.error();
-        return error == null ? null : wrapError(approval, error);
-    }
-
-    private static ErrorDetail wrapError(Approval approval, ErrorDetail error) {
-        boolean forbidden = Authorization.isForbidden(error);
-        return error.toBuilder()
-                .setCode(forbidden ? error.getCode() : ErrorCode.PRECONDITION_FAILED.name())
-                .setMessage((forbidden
-                                ? "only who could make the mutation can decide on approval "
-                                : "the mutation would be refused now: see approval ")
-                        + approval.getId() + ": " + error.getMessage())
-                .build();
-    }
-
-    /** The error for both a missing approval and one that the caller may not see, so neither is revealed. */
-    private static ErrorDetail forbiddenError(String id) {
-        return Errors.of(
-                ErrorCode.FORBIDDEN,
-                "only who could make the mutation can decide on approval " + id,
-                "check the id with its requester: the approval may also have been used or rejected, or have expired");
+        return error == null ? null : PolicyErrors.mutationWouldFail(approval, error);
     }
 }

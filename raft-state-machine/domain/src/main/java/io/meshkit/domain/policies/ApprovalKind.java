@@ -86,8 +86,7 @@ public final class ApprovalKind extends AbstractRecordKind<Approval> {
     public void onChange(
             CommandContext context, RecordRef<Approval> ref, @Nullable Approval before, @Nullable Approval after) {
         if (after == null) {
-            // Null deletes the row.
-            context.putMeta(mutationKey(ref.name()), null);
+            context.deleteMeta(mutationKey(ref.name()));
         }
     }
 

@@ -4,14 +4,12 @@ import static io.meshkit.domain.policies.ApprovalKind.APPROVAL;
 
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnsafeByteOperations;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Mutation;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.Approval;
@@ -34,28 +32,28 @@ final class Approvals {
     static String findProblem(ActionPolicy policy, CommandContext context) {
         String id = context.options().getApprovalId();
         if (id.isEmpty()) {
-            return "none is named";
+            return "no approval id was given";
         }
         Approval approval = APPROVAL.get(context.view(), APPROVAL.ref(id));
         boolean callerIsRequester = approval != null && approval.getRequester().equals(context.principal());
         if (approval == null || !(callerIsRequester || mayRead(context, id, approval))) {
-            return id + " is not there: it was used, was rejected or has expired";
+            return id + " does not exist: it was used, was rejected or has expired";
         }
         if (!callerIsRequester) {
-            return id + " was asked for by " + approval.getRequester();
+            return id + " was requested by " + approval.getRequester();
         }
         if (isExpired(approval, context)) {
             return id + " has expired";
         }
         if (!approval.getMutationSha256()
                 .equals(UnsafeByteOperations.unsafeWrap(context.mutation().sha256()))) {
-            return id + " is for another mutation: compare it with what you ask for, options included";
+            return id + " is for another mutation: the request and its options must be identical";
         }
         int requiredVotes = policy.getRequiredApprovals();
         long voteCount = approval.getApprovedByList().stream()
                 .filter(vote -> isEligibleVote(policy, vote))
                 .count();
-        return voteCount >= requiredVotes ? "" : id + " has " + voteCount + " of " + requiredVotes;
+        return voteCount >= requiredVotes ? "" : id + " has " + voteCount + " of " + requiredVotes + " approvals";
     }
 
     /** Returns true if the caller may read the approval, which is null if it does not exist. */
@@ -73,8 +71,8 @@ final class Approvals {
     static String describeRequirement(ActionPolicy policy) {
         int requiredVotes = policy.getRequiredApprovals();
         String approversSuffix =
-                policy.getApproversCount() == 0 ? "" : " of " + String.join(" or ", policy.getApproversList());
-        return (requiredVotes == 1 ? "the approval of somebody else" : "the approval of " + requiredVotes + " others")
+                policy.getApproversCount() == 0 ? "" : " from " + String.join(" or ", policy.getApproversList());
+        return (requiredVotes == 1 ? "the approval of another user" : "the approval of " + requiredVotes + " other users")
                 + approversSuffix;
     }
 
@@ -87,7 +85,7 @@ final class Approvals {
         var ref = APPROVAL.ref(context.options().getApprovalId());
         Approval approval = APPROVAL.get(context.view(), ref);
         if (approval == null) {
-            throw new IllegalStateException("an approval that was found is missing");
+            throw new IllegalStateException("the approval to consume no longer exists");
         }
         context.runUnchecked(() -> context.remove(ref, approval));
     }
@@ -102,11 +100,11 @@ final class Approvals {
         ExpiredApprovals.sweep(context);
         String requester = context.principal();
         if (context.count(APPROVAL) >= DomainLimits.APPROVALS_MAX) {
-            return limitExceeded("there are " + DomainLimits.APPROVALS_MAX + " approvals already");
+            return PolicyErrors.tooManyApprovals("the registry", DomainLimits.APPROVALS_MAX);
         }
         if (IndexScans.count(context.view(), ApprovalKind.byRequesterPrefix(requester))
                 >= DomainLimits.APPROVALS_PER_REQUESTER_MAX) {
-            return limitExceeded(requester + " has asked for " + DomainLimits.APPROVALS_PER_REQUESTER_MAX + " already");
+            return PolicyErrors.tooManyApprovals(requester, DomainLimits.APPROVALS_PER_REQUESTER_MAX);
         }
         Mutation mutation = context.mutation();
         // A config document cannot be split into smaller mutations, so it has its own size limit. Its non-ASCII
@@ -122,10 +120,7 @@ final class Approvals {
         int bytesMax =
                 isConfigDocument ? DomainLimits.CONFIG_ENCODED_BYTES_MAX : DomainLimits.APPROVAL_MUTATION_BYTES_MAX;
         if (bytes > bytesMax) {
-            return Errors.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "the mutation has " + bytes + " bytes, at most " + bytesMax + " can be approved",
-                    "split it: whoever approves it is to read it");
+            return PolicyErrors.tooLargeToApprove(bytes, bytesMax);
         }
         int requiredVotes = 0;
         long ttlMs = Long.MAX_VALUE;
@@ -149,9 +144,5 @@ final class Approvals {
         ApprovalKind.putMutation(context, id, Operations.wrap(context.command(), requester));
         context.runUnchecked(() -> context.create(APPROVAL.ref(id), approval.build()));
         return null;
-    }
-
-    private static ErrorDetail limitExceeded(String message) {
-        return Errors.of(ErrorCode.LIMIT_EXCEEDED, message, "reject some that are no longer wanted, or use them");
     }
 }

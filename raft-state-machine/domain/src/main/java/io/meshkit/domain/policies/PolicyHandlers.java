@@ -8,6 +8,7 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ActionPolicyMutationResponse;
@@ -55,42 +56,24 @@ public final class PolicyHandlers {
                 .meta(field + "meta", policy.getMeta())
                 .text(field + "description", policy.getDescription())
                 .that(
-                        policy.getVerbsCount() > 0,
-                        field + "verbs",
-                        "the policy names no verb",
-                        "name at least one, or * for all mutations")
+                        policy.getVerbsCount() > 0, PolicyErrors::noVerbs)
                 .each(
                         field + "verbs",
                         policy.getVerbsCount(),
                         i -> check.that(
-                                RPC_NAME_PATTERN.matcher(policy.getVerbs(i)).matches(),
-                                field + "verbs[" + i + "]",
-                                "not a verb: " + Check.quote(policy.getVerbs(i)),
-                                "as in the contract, for example DrainPeer, Delete* or *"))
+                                RPC_NAME_PATTERN.matcher(policy.getVerbs(i)).matches(), () -> PolicyErrors.invalidVerb(field + "verbs[" + i + "]", policy.getVerbs(i))))
                 .ids(field + "namespaces", policy.getNamespacesList())
                 .ids(field + "clusters", policy.getClustersList())
                 .that(
-                        policy.getRequireReason() || policy.getRequireTicket() || policy.getRequiredApprovals() > 0,
-                        field + "requireReason",
-                        "the policy asks for nothing",
-                        "set requireReason, requireTicket or requiredApprovals, or delete it")
+                        policy.getRequireReason() || policy.getRequireTicket() || policy.getRequiredApprovals() > 0, PolicyErrors::noRequirements)
                 .that(
                         policy.getRequiredApprovals() >= 0
-                                && policy.getRequiredApprovals() <= DomainLimits.APPROVALS_REQUIRED_MAX,
-                        field + "requiredApprovals",
-                        policy.getRequiredApprovals() + " approvals are asked for",
-                        "0–" + DomainLimits.APPROVALS_REQUIRED_MAX)
+                                && policy.getRequiredApprovals() <= DomainLimits.APPROVALS_REQUIRED_MAX, () -> Errors.outOfRange(field + "requiredApprovals", policy.getRequiredApprovals(), 0, DomainLimits.APPROVALS_REQUIRED_MAX))
                 .that(
-                        policy.getTicketPattern().isEmpty() || policy.getRequireTicket(),
-                        field + "ticketPattern",
-                        "a pattern of tickets that are not asked for",
-                        "set requireTicket too");
+                        policy.getTicketPattern().isEmpty() || policy.getRequireTicket(), PolicyErrors::patternWithoutTicket);
         if (policy.hasApprovalTtl()) {
             check.that(
-                            policy.getRequiredApprovals() > 0,
-                            field + "approvalTtl",
-                            "a lifetime of approvals that are not asked for",
-                            "set requiredApprovals too")
+                            policy.getRequiredApprovals() > 0, PolicyErrors::ttlWithoutApprovals)
                     .duration(
                             field + "approvalTtl",
                             policy.getApprovalTtl(),
@@ -99,10 +82,7 @@ public final class PolicyHandlers {
         }
         AccessChecks.checkGroups(field + "approvers", policy.getApproversList(), check);
         check.that(
-                policy.getApproversCount() == 0 || policy.getRequiredApprovals() > 0,
-                field + "approvers",
-                "somebody is to approve what needs no approval",
-                "set requiredApprovals too");
+                policy.getApproversCount() == 0 || policy.getRequiredApprovals() > 0, PolicyErrors::approversWithoutApprovals);
         TicketPattern.check(field + "ticketPattern", policy.getTicketPattern(), check);
     }
 

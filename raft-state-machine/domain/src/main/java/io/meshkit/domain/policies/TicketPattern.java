@@ -20,15 +20,9 @@ record TicketPattern(String text) {
             // A # matches all consecutive digits, so a digit or another # after it could never match.
             char next = i + 1 < text.length() ? text.charAt(i + 1) : ' ';
             check.that(
-                    c != '*' || i + 1 == text.length(),
-                    field,
-                    "* is not at the end of " + Check.quote(text),
-                    "put it at the end, or leave it out");
+                    c != '*' || i + 1 == text.length(), () -> PolicyErrors.misplacedWildcard(field, text));
             check.that(
-                    c != '#' || !(isDigit(next) || next == '#'),
-                    field,
-                    "# is followed by a digit in " + Check.quote(text),
-                    "# stands for all digits in a row");
+                    c != '#' || !(isDigit(next) || next == '#'), () -> PolicyErrors.digitAfterNumberSign(field, text));
         }
     }
 

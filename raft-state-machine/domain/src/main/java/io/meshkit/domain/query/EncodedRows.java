@@ -66,7 +66,7 @@ public record EncodedRows(FieldDescriptor field, List<Row> rows) {
             return response.getParserForType()
                     .parseFrom(appendAsUnknownFields(response).toByteString());
         } catch (InvalidProtocolBufferException e) {
-            throw new StorageException("an unreadable row", e);
+            throw new StorageException("failed to parse a row of the store", e);
         }
     }
 
@@ -86,7 +86,7 @@ public record EncodedRows(FieldDescriptor field, List<Row> rows) {
     /** Returns the revision at which the only record was last written. */
     public long modRevision() {
         if (rows.size() != 1) {
-            throw new IllegalStateException("of " + rows.size() + " records");
+            throw new IllegalStateException("expected one record, but got " + rows.size());
         }
         return modRevision(rows.getFirst().bytes(), metaField());
     }
@@ -106,7 +106,7 @@ public record EncodedRows(FieldDescriptor field, List<Row> rows) {
             in.pushLimit(in.readRawVarint32());
             return seek(in, RecordMeta.MOD_REVISION_FIELD_NUMBER) ? in.readInt64() : 0;
         } catch (IOException e) {
-            throw new StorageException("an unreadable row", e);
+            throw new StorageException("failed to parse a row of the store", e);
         }
     }
 

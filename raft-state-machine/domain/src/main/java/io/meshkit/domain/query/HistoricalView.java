@@ -1,8 +1,6 @@
 package io.meshkit.domain.query;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KindCatalog;
@@ -69,7 +67,7 @@ public final class HistoricalView {
                 byte[] row = JournalRows.unpack(cursor.value());
                 bytes += row.length;
                 if (bytes > bytesMax) {
-                    return new Result.Gone(compactedError(state, revision));
+                    return new Result.Gone(QueryErrors.revisionCompacted(state, revision));
                 }
                 undo(pastView, kinds, EncodedDocuments.readAuditEntry(row), FeatureLevel.of(state));
             }
@@ -102,7 +100,7 @@ public final class HistoricalView {
             }
             bytes += entry.getSerializedSize();
             if (bytes > BYTES_MAX) {
-                return new Result.Gone(compactedError(state, revision));
+                return new Result.Gone(QueryErrors.revisionCompacted(state, revision));
             }
             for (RecordChange change : entry.getChangesList().reversed()) {
                 restore(pastView, kinds.ofName(change.getKind()), change, FeatureLevel.of(state));
@@ -135,20 +133,9 @@ public final class HistoricalView {
             return new Result.View(view);
         }
         if (revision + 1 < StateRows.oldestWatchableRevision(state) || newestRevision - revision > revisionsMax) {
-            return new Result.Gone(compactedError(state, revision));
+            return new Result.Gone(QueryErrors.revisionCompacted(state, revision));
         }
         return null;
-    }
-
-    private static ErrorDetail compactedError(StateRow state, long revision) {
-        return RegistryException.detail(
-                        ErrorCode.COMPACTED,
-                        "the state at revision " + revision + " can no longer be shown: too much has changed since",
-                        "start the list again without a cursor, with larger pages, or take it in one call with a"
-                                + " watch until synced")
-                .setCurrentRevision(state.getRevision())
-                .setLowWatermarkRevision(StateRows.oldestWatchableRevision(state))
-                .build();
     }
 
     private static void undo(Overlay pastView, KindCatalog kinds, AuditEntry entry, int featureLevel) {

@@ -2,7 +2,6 @@ package io.meshkit.domain.query;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.rows.EncodedDocuments;
@@ -96,10 +95,7 @@ public final class Pages {
      */
     public static Pages of(StoreView view, Message request, PageRequest page, Range range, Check check) {
         check.that(
-                page.getSize() >= 0 && page.getSize() <= DomainLimits.PAGE_SIZE_MAX,
-                "page.size",
-                "page size is " + page.getSize(),
-                "1–" + DomainLimits.PAGE_SIZE_MAX + ", or 0 for " + DomainLimits.PAGE_SIZE_DEFAULT);
+                page.getSize() >= 0 && page.getSize() <= DomainLimits.PAGE_SIZE_MAX, () -> Errors.outOfRangeOrUnset("page.size", page.getSize(), DomainLimits.PAGE_SIZE_MAX));
         int pageSize = page.getSize() == 0 ? DomainLimits.PAGE_SIZE_DEFAULT : page.getSize();
         byte[] listHash = PositionTokens.hashOf(request, "page");
         PositionTokens tokens = PositionTokens.of(view);
@@ -150,22 +146,15 @@ public final class Pages {
     }
 
     private static ErrorDetail invalidCursorError(Verification decodedCursor) {
-        String field = "page.cursor";
         return switch (decodedCursor) {
             case Verification.OtherQuorum foreign ->
-                Errors.invalid(field, "the cursor is of another quorum", "start without one");
+                QueryErrors.cursorOfAnotherQuorum();
             case Verification.OtherRequest other ->
-                Errors.invalid(
-                        field,
-                        "the cursor is not one of this list",
-                        "pass next_cursor unchanged, with the same filter, or start without one");
+                QueryErrors.cursorOfAnotherList();
             case Verification.Forged forged ->
-                Errors.invalid(
-                        field,
-                        "the cursor was not made by this registry",
-                        "pass next_cursor unchanged, or start without one");
+                QueryErrors.invalidCursor();
             case Verification.Valid validButOutOfRange ->
-                Errors.invalid(field, "the cursor is not one of this list", "start without one");
+                QueryErrors.cursorOfAnotherList();
         };
     }
 
@@ -181,7 +170,7 @@ public final class Pages {
             byte[] row =
                     range.table().equals(Tables.JOURNAL) ? value : view.get(Tables.JOURNAL, RowKeys.journal(revision));
             if (row == null) {
-                throw new StorageException("an index leads to the missing audit entry " + revision);
+                throw new StorageException("the store is inconsistent: an index refers to the missing audit entry " + revision);
             }
             byte[] unpackedRow = JournalRows.unpack(row);
             // The scan has already counted the scanned value, so add only the rest of the uncompressed row.
@@ -269,7 +258,7 @@ public final class Pages {
             T item = readItem(view, reader, key);
             if (item == null) {
                 // Cannot happen: the view is immutable, and the same row matched a moment ago.
-                throw new IllegalStateException("a row of a view has changed");
+                throw new IllegalStateException("a row changed while its snapshot was being read");
             }
             bytes += sizeInBytes.applyAsInt(item);
             if (items.size() == pageSize || (!items.isEmpty() && bytes > DomainLimits.PAGE_BYTES_MAX)) {
@@ -294,12 +283,7 @@ public final class Pages {
             while (cursor.next()) {
                 rows++;
                 if (rows > DomainLimits.SORTED_ROWS_MAX || readBytes > RECORD_READ_BYTES_MAX) {
-                    check.fail(
-                            ErrorCode.LIMIT_EXCEEDED,
-                            "orderBy",
-                            "the list has more than " + DomainLimits.SORTED_ROWS_MAX + " rows or "
-                                    + (RECORD_READ_BYTES_MAX >> 20) + " MiB to sort",
-                            "narrow it to a namespace, an owner or a cluster, or list by key");
+                    check.fail(QueryErrors.tooLargeToSort());
                     return List.of();
                 }
                 byte[] key = cursor.key();

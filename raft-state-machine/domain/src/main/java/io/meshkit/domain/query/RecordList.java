@@ -82,7 +82,7 @@ public record RecordList<T extends Message>(
 
     /** A placeholder for the index lookup when the range holds records; it is never called. */
     public static <T extends Message> RecordRef<T> noIndex(byte[] key) {
-        throw new IllegalStateException("records lead to nothing");
+        throw new IllegalStateException("this list has no index");
     }
 
     private @Nullable StoredRecord<T> readIfMatching(StoreView view, Pages pages, byte[] key, byte[] value) {

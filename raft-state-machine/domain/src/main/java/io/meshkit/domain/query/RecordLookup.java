@@ -90,7 +90,7 @@ public final class RecordLookup {
         byte[] row = view.get(Tables.RECORDS, ref.key());
         if (row == null) {
             throw new StorageException(
-                    "an index leads to the missing " + ref.kind().name() + " " + ref.name() + ", row "
+                    "the store is inconsistent: an index refers to the missing " + ref.kind().name() + " " + ref.name() + ", row "
                             + Arrays.toString(ref.key()) + " of " + Tables.RECORDS.name());
         }
         return row;

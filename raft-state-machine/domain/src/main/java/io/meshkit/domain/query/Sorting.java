@@ -2,6 +2,7 @@ package io.meshkit.domain.query;
 
 import io.meshkit.domain.query.SortFields.Field;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,16 +51,10 @@ public final class Sorting<T> {
             Field<T> field = fields.find(name);
             boolean descending = words.length == 2 && words[1].equals("desc");
             check.that(
-                            field != null,
-                            "orderBy",
-                            "the list cannot be sorted by " + Check.quote(words[0]),
-                            "one of " + String.join(", ", fields.names()))
+                            field != null, () -> QueryErrors.unknownSortField(words[0], fields))
                     .that(
-                            words.length == 1 || (words.length == 2 && (descending || words[1].equals("asc"))),
-                            "orderBy",
-                            "not an order: " + Check.quote(element.trim()),
-                            "a field, and asc or desc after it: \"region desc, role\"")
-                    .that(!names.contains(name), "orderBy", name + " is named twice", "name each field once");
+                            words.length == 1 || (words.length == 2 && (descending || words[1].equals("asc"))), () -> QueryErrors.invalidSortOrder(element))
+                    .that(!names.contains(name), () -> Errors.duplicate("orderBy", "sort field", name));
             if (!check.isClean() || field == null) {
                 return new Sorting<>(List.of());
             }

@@ -7,6 +7,7 @@ import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.DeleteQuotaRequest;
 import io.meshkit.v1.NamespaceQuota;
 import io.meshkit.v1.PutQuotaRequest;
@@ -44,10 +45,7 @@ public final class QuotaHandlers {
         check.meta("namespaceQuota.meta", quota.getMeta())
                 .text("namespaceQuota.description", quota.getDescription())
                 .that(
-                        quota.getShardsMax() >= 0,
-                        "namespaceQuota.shardsMax",
-                        "the quota is " + quota.getShardsMax() + " shards",
-                        "a number ≥ 0; without a quota the namespace may have as many as the registry");
+                        quota.getShardsMax() >= 0, () -> Errors.negative("namespaceQuota.shardsMax", quota.getShardsMax()));
     }
 
     /** Checks the name of a quota: a namespace, or * for namespaces without their own quota. */

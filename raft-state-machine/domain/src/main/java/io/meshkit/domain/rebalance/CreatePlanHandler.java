@@ -3,12 +3,11 @@ package io.meshkit.domain.rebalance;
 import static io.meshkit.domain.rebalance.RebalancePlanKind.REBALANCE_PLAN;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.Reply;
-import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.records.AbstractCommandHandler;
+import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -31,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The caller either names the moves, or leaves them to the server that received the request, which computes them
  * before proposing the command and puts them in the {@code found} field. A namespace can have only one unfinished plan.
+ *
+ * <p>Some texts here become replicated data, and must keep the wording listed in {@code stored-texts.txt}.
  */
 final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlanRequest> {
     CreatePlanHandler() {
@@ -61,10 +62,7 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
                     .id(field + ".toNodeId", move.getToNodeId())
                     .text(field + ".reason", move.getReason())
                     .that(
-                            seenShardIds.add(move.getShardId()),
-                            field + ".shardId",
-                            "shard " + move.getShardId() + " moves twice",
-                            "name each once");
+                            seenShardIds.add(move.getShardId()), () -> Errors.duplicate(field + ".shardId", "shard", move.getShardId()));
         }
     }
 
@@ -75,8 +73,7 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
         // Check permissions first, because other errors reveal something about the namespace.
         ErrorDetail refusal = context.checkMayPut(REBALANCE_PLAN.refOf(plan.build()), plan.build());
         if (refusal == null) {
-            // The empty id exempts no plan from the check.
-            refusal = PlanHandlers.checkNoOpenPlan(context, namespace, "");
+            refusal = PlanHandlers.checkNoOpenPlan(context, namespace);
         }
         List<RebalanceMove> moves = new ArrayList<>(request.getFound().getMovesList());
         OwnerEligibility owners = new OwnerEligibility(context.view(), namespace);
@@ -84,9 +81,7 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
             refusal = addRequestedMove(context, owners, namespace, request.getMoves(i), "moves[" + i + "]", moves);
         }
         if (refusal == null && moves.isEmpty()) {
-            refusal = Errors.precondition(
-                    "nothing needs to move in namespace " + namespace,
-                    "name the moves yourself, or lower the policy's tolerancePercent");
+            refusal = RebalanceErrors.nothingToMove(namespace);
         }
         if (refusal != null) {
             return new Reply.Rejected(refusal);
@@ -115,19 +110,11 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
             List<RebalanceMove> moves) {
         Shard shard = SHARD.get(context.view(), SHARD.ref(namespace, requestedMove.getShardId()));
         if (shard == null) {
-            return Errors.missingReference(
-                    field + ".shardId",
-                    "shard",
-                    namespace + "/" + requestedMove.getShardId(),
-                    "list the shards that exist");
+            return RebalanceErrors.shardNotFound(field, namespace, requestedMove);
         }
         String refusal = owners.eligibility(requestedMove.getToNodeId()).refusal();
         if (refusal != null) {
-            return Errors.ofField(
-                    ErrorCode.PRECONDITION_FAILED,
-                    field + ".toNodeId",
-                    "node " + requestedMove.getToNodeId() + " takes no shards: it " + refusal,
-                    "name another node");
+            return RebalanceErrors.nodeNotEligible(field, requestedMove, refusal);
         }
         if (!shard.getOwnerNodeId().equals(requestedMove.getToNodeId())) {
             moves.add(RebalanceMove.newBuilder()

@@ -8,7 +8,6 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.CancelRebalancePlanRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -20,7 +19,6 @@ import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.ResumeRebalancePlanRequest;
 import io.meshkit.v1.Shard;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * an EXECUTING plan.
  *
  * <p>A request for the state that the plan is already in succeeds without a change.
+ *
+ * <p>Some texts here become replicated data, and must keep the wording listed in {@code stored-texts.txt}.
  */
 public final class PlanHandlers {
     private PlanHandlers() {}
@@ -82,12 +82,10 @@ public final class PlanHandlers {
             return Decision.put(plan);
         }
         if (plan.getState() != RebalancePlanState.REBALANCE_PLAN_STATE_PENDING) {
-            return Decision.refuse(illegalTransition(plan, "approved"));
+            return Decision.refuse(RebalanceErrors.illegalTransition(plan, "approved"));
         }
         if (plan.getMovesList().stream().noneMatch(move -> isStillApplicable(context, plan, move))) {
-            return Decision.refuse(Errors.precondition(
-                    "plan " + plan.getId() + " is out of date: each of its shards has changed since",
-                    "cancel it, and plan anew"));
+            return Decision.refuse(RebalanceErrors.planOutdated(plan));
         }
         return Decision.put(plan.toBuilder()
                 .setState(RebalancePlanState.REBALANCE_PLAN_STATE_EXECUTING)
@@ -105,14 +103,14 @@ public final class PlanHandlers {
             RebalancePlan plan, RebalancePlanState from, RebalancePlanState to, String action) {
         return plan.getState() == from || plan.getState() == to
                 ? Decision.put(plan.toBuilder().setState(to).build())
-                : Decision.refuse(illegalTransition(plan, action));
+                : Decision.refuse(RebalanceErrors.illegalTransition(plan, action));
     }
 
     static Decision<RebalancePlan> cancel(CommandContext context, RebalancePlan plan) {
         return plan.getState() == RebalancePlanState.REBALANCE_PLAN_STATE_CANCELLED
                 ? Decision.put(plan)
                 : plan.hasEndedAt()
-                        ? Decision.refuse(illegalTransition(plan, "cancelled"))
+                        ? Decision.refuse(RebalanceErrors.illegalTransition(plan, "cancelled"))
                         : Decision.put(withPendingMovesCancelled(context, plan));
     }
 
@@ -135,25 +133,15 @@ public final class PlanHandlers {
         return next.build();
     }
 
-    private static ErrorDetail illegalTransition(RebalancePlan plan, String action) {
-        String state = plan.getState()
-                .name()
-                .substring("REBALANCE_PLAN_STATE_".length())
-                .toLowerCase(Locale.ROOT);
-        return Errors.precondition(
-                "plan " + plan.getId() + " is " + state + " and cannot be " + action,
-                plan.hasEndedAt()
-                        ? "make a new plan"
-                        : "look at it first: omnirelay mesh shards rebalance status " + plan.getNamespace());
+    static @Nullable ErrorDetail checkNoOpenPlan(CommandContext context, String namespace) {
+        return checkNoOtherOpenPlan(context, namespace, "");
     }
 
     /** Returns an error if the namespace has an unfinished plan other than the ignored one, otherwise null. */
-    static @Nullable ErrorDetail checkNoOpenPlan(CommandContext context, String namespace, String ignoredPlanId) {
+    static @Nullable ErrorDetail checkNoOtherOpenPlan(CommandContext context, String namespace, String ignoredPlanId) {
         RebalancePlan openPlan = Plans.findOpen(Plans.list(context.view(), namespace));
         return openPlan == null || openPlan.getId().equals(ignoredPlanId)
                 ? null
-                : Errors.precondition(
-                        "namespace " + namespace + " has the open plan " + openPlan.getId(),
-                        "approve or cancel it first, or wait until it has ended");
+                : RebalanceErrors.planStillOpen(namespace, openPlan);
     }
 }

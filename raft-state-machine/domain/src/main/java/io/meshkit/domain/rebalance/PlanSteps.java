@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * the holder. If the old holder does not release the shard in time, the move is reverted and tried once more. A failed
  * move does not block the others. The result depends only on the stored state and the time, so a plan continues under
  * any Raft leader, and no move is lost or repeated. Not thread-safe.
+ *
+ * <p>Some texts here become replicated data, and must keep the wording listed in {@code stored-texts.txt}.
  */
 final class PlanSteps {
     private static final int ATTEMPTS_MAX = 2;

@@ -57,10 +57,7 @@ public final class RebalancePlanKind extends AbstractRecordKind<RebalancePlan> {
                 && id.length() > dot + 1
                 && id.chars().skip(dot + 1L).allMatch(c -> c >= '0' && c <= '9');
         check.that(
-                valid,
-                "id",
-                "not a plan's id: " + Check.quote(id),
-                "NAMESPACE.N, for example orders.1042; list the plans that exist");
+                valid, () -> RebalanceErrors.invalidPlanId(id));
     }
 
     /** Returns the key prefix of the rows of a namespace's plans. */

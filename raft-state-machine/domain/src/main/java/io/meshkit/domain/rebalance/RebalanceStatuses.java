@@ -120,8 +120,8 @@ public final class RebalanceStatuses {
             setSummary(
                     status,
                     RebalanceState.REBALANCE_STATE_DRAINING,
-                    evictedShardCount + " shards wait for another owner, " + status.getMovingShards()
-                            + " for their holder to let go");
+                    evictedShardCount + " shards are waiting for another owner, and " + status.getMovingShards()
+                            + " for their holder to release them");
         } else if (plan != null
                 && Times.unixMs(plan.getEndedAt()) + snapshot.policy().cooldownMs() > nowMs) {
             setSummary(
@@ -141,7 +141,7 @@ public final class RebalanceStatuses {
                 setSummary(
                         status,
                         RebalanceState.REBALANCE_STATE_PLAN_PENDING,
-                        "plan " + plan.getId() + " waits to be approved");
+                        "plan " + plan.getId() + " is waiting for approval");
             case REBALANCE_PLAN_STATE_PAUSED ->
                 setSummary(status, RebalanceState.REBALANCE_STATE_PLAN_PENDING, "plan " + plan.getId() + " is paused");
             default -> setSummary(status, RebalanceState.REBALANCE_STATE_EXECUTING, describeProgress(plan));
@@ -155,7 +155,7 @@ public final class RebalanceStatuses {
             setSummary(
                     status,
                     RebalanceState.REBALANCE_STATE_INVESTIGATING,
-                    "the load is uneven; a plan follows when it has been for the settle time, in a maintenance window");
+                    "the load is uneven; a plan will be created after the settle time, within a" + " maintenance window");
             return;
         }
         String unownedDetail =
@@ -163,7 +163,7 @@ public final class RebalanceStatuses {
         setSummary(
                 status,
                 RebalanceState.REBALANCE_STATE_STEADY,
-                isUneven ? "the load is uneven; the registry moves nothing by itself here" : unownedDetail);
+                isUneven ? "the load is uneven, but automatic rebalancing is off for this namespace" : unownedDetail);
     }
 
     private static void setSummary(RebalanceStatus.Builder status, RebalanceState state, String detail) {

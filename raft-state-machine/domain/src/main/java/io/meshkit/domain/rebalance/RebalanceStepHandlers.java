@@ -8,10 +8,10 @@ import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.shards.OwnerEligibility;
-import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.peers.PeerShardCheck;
 import io.meshkit.domain.records.UpkeepHandler;
+import io.meshkit.domain.shards.OwnerEligibility;
+import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
@@ -74,17 +74,14 @@ public final class RebalanceStepHandlers {
             check.id("assignments.shardId", assignment.getShardId())
                     .optionalId("assignments.ownerNodeId", assignment.getOwnerNodeId())
                     .that(
-                            seenShardIds.add(assignment.getShardId()),
-                            "assignments.shardId",
-                            "shard " + assignment.getShardId() + " is named twice",
-                            "name each once");
+                            seenShardIds.add(assignment.getShardId()), () -> Errors.duplicate("assignments.shardId", "shard", assignment.getShardId()));
         }
     }
 
     private static @Nullable ErrorDetail move(CommandContext context, MoveShardsRequest request) {
         // Reject moves that were computed by the leader of another Raft term.
         if (request.getTerm() != context.term()) {
-            return Errors.staleFence("the term", request.getTerm(), context.term());
+            return Errors.staleFence("the Raft term", request.getTerm(), context.term());
         }
         OwnerEligibility owners = new OwnerEligibility(context.view(), request.getNamespace());
         for (MoveShardsRequest.Assignment assignment : request.getAssignmentsList()) {
@@ -146,7 +143,7 @@ public final class RebalanceStepHandlers {
         EffectivePolicy policy = EffectivePolicy.of(owners.policy());
         if (policy.isManual()
                 || request.getFound().getMovesCount() == 0
-                || PlanHandlers.checkNoOpenPlan(context, request.getNamespace(), "") != null) {
+                || PlanHandlers.checkNoOpenPlan(context, request.getNamespace()) != null) {
             return null;
         }
         // "found" holds the moves that the leader computed. "evens" marks the plan as one that evens out load.

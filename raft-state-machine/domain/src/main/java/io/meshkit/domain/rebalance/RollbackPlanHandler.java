@@ -6,7 +6,6 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
@@ -18,6 +17,8 @@ import java.util.List;
  * Handles RollbackRebalancePlan. It ends the given plan (a list of shard moves) if that is still open, and creates a
  * new plan that reverses every move that was completed or started. The new plan executes at once, without approval or
  * the hourly limit on moves.
+ *
+ * <p>Some texts here become replicated data, and must keep the wording listed in {@code stored-texts.txt}.
  */
 final class RollbackPlanHandler extends RecordHandlerWrapper<RollbackRebalancePlanRequest, RebalancePlan> {
     RollbackPlanHandler() {
@@ -26,13 +27,12 @@ final class RollbackPlanHandler extends RecordHandlerWrapper<RollbackRebalancePl
                 RollbackRebalancePlanRequest::getId,
                 (context, request, plan) -> {
                     ErrorDetail openPlanError =
-                            PlanHandlers.checkNoOpenPlan(context, plan.getNamespace(), plan.getId());
+                            PlanHandlers.checkNoOtherOpenPlan(context, plan.getNamespace(), plan.getId());
                     if (openPlanError != null) {
                         return Decision.refuse(openPlanError);
                     }
                     if (reverseMoves(plan).isEmpty()) {
-                        return Decision.refuse(Errors.precondition(
-                                "plan " + plan.getId() + " has moved nothing", "cancel it instead"));
+                        return Decision.refuse(RebalanceErrors.nothingToRollBack(plan));
                     }
                     return Decision.put(plan.hasEndedAt() ? plan : endNow(context, plan));
                 }));

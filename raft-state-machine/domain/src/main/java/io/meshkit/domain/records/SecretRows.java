@@ -25,7 +25,7 @@ public record SecretRows(String prefix) {
     }
 
     public void remove(CommandContext context, String id) {
-        context.putMeta(key(id), null);
+        context.deleteMeta(key(id));
     }
 
     @Nullable

@@ -28,7 +28,7 @@ public final class TokenBatches {
                 : Errors.ofField(
                         ErrorCode.LIMIT_EXCEEDED,
                         "batchId",
-                        "batch " + batchId + " has " + maxTokens + " " + noun + " already",
-                        "begin another batch");
+                        "batch " + batchId + " has reached the limit of " + maxTokens + " " + noun,
+                        "Use a new batch id.");
     }
 }

@@ -45,7 +45,7 @@ public record UpkeepHandler<Q extends Message>(
         ErrorDetail refusal = effect.apply(context, request);
         // The response has no etag, and reports the current revision.
         return refusal == null
-                ? new Reply.Accepted(UpkeepResponse.newBuilder(), "", context.nextRevision() - 1)
+                ? Reply.Accepted.atCurrentRevision(UpkeepResponse.newBuilder(), context)
                 : new Reply.Rejected(refusal);
     }
 }

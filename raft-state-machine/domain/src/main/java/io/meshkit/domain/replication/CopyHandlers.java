@@ -10,7 +10,6 @@ import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.BackfillRequest;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.Command;
@@ -71,10 +70,7 @@ public final class CopyHandlers {
     private static void check(List<CopiedRecord> records, Check check) {
         for (CopiedRecord copiedRecord : records) {
             check.that(
-                    copiedRecord.getRecord().getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
-                    "records",
-                    "a record of a kind that this version does not know",
-                    "upgrade this region");
+                    copiedRecord.getRecord().getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET, ReplicationErrors::unknownRecordKind);
         }
     }
 
@@ -86,10 +82,7 @@ public final class CopyHandlers {
                 || request.getRecordsCount() == 0
                 || origin.getAfter().getSequence()
                         != regionState.getPosition().getSequence() + request.getRecordsCount()) {
-            return Errors.precondition(
-                    "revision " + origin.getRevision() + " of " + origin.getRegion()
-                            + " is not the next for this region",
-                    "go on from its position");
+            return ReplicationErrors.changeOutOfOrder(origin);
         }
         ErrorDetail error = copy(context, request.getRecordsList());
         if (error == null) {
@@ -107,7 +100,7 @@ public final class CopyHandlers {
             return beginBackfill(context, request.getBackfillId(), new Topology(request.getBegin()));
         }
         if (!regionState.getBackfillId().equals(request.getBackfillId())) {
-            return Errors.precondition("another backfill has begun since", "leave it to that one");
+            return ReplicationErrors.backfillSuperseded();
         }
         ErrorDetail error = copy(context, request.getRecordsList());
         // After the last part, become a follower. The base revision is the first one after the backfill; only from
@@ -137,7 +130,7 @@ public final class CopyHandlers {
                 || !source.record()
                         .getId()
                         .equals(Topology.of(context.view()).record().getId())) {
-            return Errors.precondition("the backfill would drop changes of this region", "only a rejoin may");
+            return ReplicationErrors.backfillWouldDropChanges();
         }
         RegionRow.Builder next = toBackfillingState(regionState).setBackfillId(id);
         if (regionState.getRecovering()) {
@@ -162,8 +155,7 @@ public final class CopyHandlers {
     private static void updateRole(CommandContext context) {
         context.region().updateFromTopology(Topology.of(context.view()));
         if (context.region().row().getRole() == RegionRole.REGION_ROLE_PRIMARY) {
-            // Prepare to accept writes. The false means that the failover was planned, not forced.
-            FailoverHandlers.takeOver(context, false);
+            FailoverHandlers.takeOver(context, FailoverHandlers.Takeover.PLANNED);
         }
     }
 
@@ -176,9 +168,7 @@ public final class CopyHandlers {
             if (!context.region().isRecordReplicated(ref)
                     || context.hasChanged(ref)
                     || (copiedRecord.getDeleted() && before == null)) {
-                return Errors.precondition(
-                        "the change of " + ref.kind().name() + " " + ref.name() + " does not fit this region's records",
-                        "compare them: omnirelay mesh replication verify; rejoin copies them anew");
+                return ReplicationErrors.conflictingChange(ref);
             }
             if (copiedRecord.getDeleted()) {
                 context.remove(ref, Objects.requireNonNull(before));

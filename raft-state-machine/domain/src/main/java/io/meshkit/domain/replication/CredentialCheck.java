@@ -62,11 +62,10 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
         if (areCredentialsShared()) {
             return result(losingAccess, "");
         }
-        // The empty id stands for an ordinary binding. If those are not replicated, the principals cannot be listed
-        // here.
-        if (!BINDING.isReplicated(topology.record().getScope(), "")) {
+        // If bindings are not replicated, the principals cannot be listed here.
+        if (!BINDING.isReplicatedByDefault(topology.record().getScope())) {
             return warning(
-                    "all who use a token or a workload certificate of " + topology.primary() + " will lose access");
+                    "all clients that use a token or a workload certificate of " + topology.primary() + " will lose access");
         }
         for (Binding binding : readableRecords(BINDING)) {
             String subject = binding.hasPrincipal() ? binding.getPrincipal() : binding.getGroup();
@@ -135,9 +134,8 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
 
     private PreflightCheck warning(String finding) {
         String remedy = areCredentialsShared()
-                ? "tokens from an access file are not shared; replace them: omnirelay mesh access tokens issue"
-                : "issue credentials in " + target + ", or make them valid in all regions while the primary runs:"
-                        + " omnirelay mesh replication share-credentials";
+                ? "Tokens from an access file are not shared. To replace them, run:" + " omnirelay mesh access tokens issue"
+                : "Issue credentials in " + target + ", or share them between all regions while the primary is running:" + " omnirelay mesh replication share-credentials";
         return passedCheck(finding).setWarning(true).setHint(remedy).build();
     }
 

@@ -18,7 +18,6 @@ import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
@@ -171,14 +170,11 @@ public final class CredentialCopies {
             return error;
         }
         Replication record = Topology.of(context.view()).record();
-        // The empty id stands for any ordinary role binding.
-        if (!request.getOff() && !BINDING.isReplicated(record.getScope(), "")) {
-            return Errors.precondition(
-                    "bindings are not replicated, so a shared credential would have no rights in other regions",
-                    "let all regions leave, and start the replication again with the kind binding");
+        if (!request.getOff() && !BINDING.isReplicatedByDefault(record.getScope())) {
+            return ReplicationErrors.bindingsNotReplicated();
         }
-        // Sharing grants or revokes access, so the operator's policies for those RPCs apply too. "" names no cluster.
-        context.applyPoliciesOf(request.getOff() ? "RevokeAccess" : "GrantAccess", "");
+        // Sharing grants or revokes access, so the operator's policies for those RPCs apply too.
+        context.applyPoliciesOf(request.getOff() ? "RevokeAccess" : "GrantAccess");
         RegionRecords.put(context, record.toBuilder().setCredentialsShared(!request.getOff()));
         return null;
     }
@@ -186,7 +182,7 @@ public final class CredentialCopies {
     private static @Nullable ErrorDetail copy(CommandContext context, CopyCredentialsRequest request) {
         StoreView view = context.view();
         if (!areShared(view)) {
-            return Errors.precondition("credentials are not shared", "omnirelay mesh replication share-credentials");
+            return ReplicationErrors.credentialsNotShared();
         }
         SharedCredentials newEntries = newEntries(view, request.getCredentials(), context.timeMs());
         for (SharedCredentials.RevokedToken revokedToken : newEntries.getRevokedTokensList()) {
@@ -233,13 +229,13 @@ public final class CredentialCopies {
     /** Removes the next batch of copies. Revocations stay, so that sharing again does not undo them. */
     private static @Nullable ErrorDetail drop(CommandContext context) {
         if (areShared(context.view())) {
-            return Errors.precondition("credentials are shared again", "nothing has to be done");
+            return ReplicationErrors.credentialsSharedAgain();
         }
         int droppedCount = drop(context, TOKEN, AccessToken::getIssuedByQuorum)
                 + drop(context, CERTIFICATE, WorkloadCertificate::getIssuedByQuorum);
         if (droppedCount == 0) {
             // No copies remain, so delete the state row.
-            context.putMeta(stateRowKey(), null);
+            context.deleteMeta(stateRowKey());
         }
         return null;
     }

@@ -4,7 +4,6 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Topology;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.AdvanceFailoverRequest;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.ErrorDetail;
@@ -77,7 +76,7 @@ public final class FailoverHandlers {
                 || regionState.getRole() != RegionRole.REGION_ROLE_PRIMARY
                 || !failover.getId().equals(request.getFailoverId())) {
             // The request is outdated: the failover's state has changed since the caller read it.
-            return Errors.precondition("the failover has gone on since", "decide anew");
+            return ReplicationErrors.failoverStepOutdated(request);
         }
         Failover.Builder next = failover.toBuilder().setStep(request.getStep());
         Replication.Builder record = topology.record().toBuilder();
@@ -94,14 +93,16 @@ public final class FailoverHandlers {
         return null;
     }
 
-    /**
-     * Prepares this region to accept writes.
-     *
-     * @param forced true in a forced failover
-     */
-    static void takeOver(CommandContext context, boolean forced) {
+    /** Whether the former primary has handed over its role. */
+    enum Takeover {
+        PLANNED,
+        FORCED
+    }
+
+    /** Prepares this region to accept writes. */
+    static void takeOver(CommandContext context, Takeover takeover) {
         // New etags, lease ids, fencing tokens and shard epochs must exceed those of the former primary.
-        context.region().raiseCountersForPromotion(forced);
+        context.region().raiseCountersForPromotion(takeover == Takeover.FORCED);
         // Drop the remaining TTLs of replicated leases. They were saved when this region was last the primary, and the
         // leases have been renewed in another region since.
         List<LeaseRow> outdatedLeases = new ArrayList<>();
@@ -147,9 +148,7 @@ public final class FailoverHandlers {
             return RegionStates.notReplicated();
         }
         if (regionState.getRole() == RegionRole.REGION_ROLE_PRIMARY) {
-            return Errors.precondition(
-                    "region " + regionState.getName() + " is the primary, as far as it knows",
-                    "if another was promoted, wait until the two reach each other: omnirelay mesh replication status");
+            return ReplicationErrors.rejoinOfPrimary(regionState);
         }
         if (regionState.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
             return null;
@@ -157,10 +156,7 @@ public final class FailoverHandlers {
         long lostRecordCount = RegionStates.lostRecords(regionState);
         // The caller must confirm the number of local changes that rejoining discards.
         if (request.getLostRecords() != lostRecordCount) {
-            return Errors.precondition(
-                    "region " + regionState.getName() + " has " + lostRecordCount
-                            + " changes that the primary lacks, not " + request.getLostRecords(),
-                    "omnirelay mesh replication rejoin saves them to a file first");
+            return ReplicationErrors.lostChangesNotConfirmed(regionState, lostRecordCount, request);
         }
         // Enforce the action policies (reason, ticket, approval) that cover this RPC in this region.
         context.applyPoliciesOf("RejoinRegion", regionState.getName());

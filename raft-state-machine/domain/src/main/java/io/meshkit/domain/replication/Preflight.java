@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * old primary must be down or accept no writes, and no reachable follower may be ahead.
  *
  * @param regionStatuses the status of each region, as seen by the node that received the request
+ *
+ * <p>Some texts here become replicated data, and must keep the wording listed in {@code stored-texts.txt}.
  */
 record Preflight(CommandContext context, Topology topology, List<RegionStatus> regionStatuses) {
     private static final String STATUS_COMMAND = "omnirelay mesh replication status";
@@ -41,15 +43,15 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 topology.isFailingOver()
                         ? failed(
                                 "failover",
-                                "one to " + other.getTo() + " by " + other.getRequestedBy() + " is running",
-                                "wait for its end: " + STATUS_COMMAND)
+                                "another failover to " + other.getTo() + " by " + other.getRequestedBy() + " is running",
+                                "Wait until it ends. To see its progress, run: " + STATUS_COMMAND)
                         : passed("failover", "no other is running"));
         checks.add(checkClusterState(target));
         if (!status.getReachable()) {
             checks.add(failed(
                     "reachable",
                     target + " does not answer: " + status.getProblem(),
-                    "mend the link, or promote another region"));
+                    "Restore the connection between the regions, or promote another region."));
             return checks;
         }
         String healthProblem = status.getState().getTrouble();
@@ -58,7 +60,7 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
         checks.add(
                 healthProblem.isEmpty()
                         ? passed("health", target + " reports no trouble")
-                        : failed("health", healthProblem, "mend that first"));
+                        : failed("health", healthProblem, "Fix that problem first."));
         checks.add(checkLag(status, writePauseMaxMs));
         return checks;
     }
@@ -90,8 +92,8 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
         if (primary.getRefuses()) {
             return failed(
                     "primary",
-                    topology.primary() + " runs: " + primary.getProblem(),
-                    "mend the link, or stop its nodes first");
+                    topology.primary() + " is still running: " + primary.getProblem(),
+                    "Restore the connection between the regions, or stop the primary's nodes first.");
         }
         if (!primary.getReachable()) {
             return passed("primary", topology.primary() + " does not answer");
@@ -101,8 +103,8 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                         && !state.getReplication().getFenced()
                 ? failed(
                         "primary",
-                        topology.primary() + " answers and takes writes",
-                        "promote without force, which loses nothing; or fence it first: omnirelay mesh replication fence")
+                        topology.primary() + " is reachable and still accepts writes",
+                        "Promote without --force, which loses no data, or first run at the primary:" + " omnirelay mesh replication fence")
                 : passed("primary", topology.primary() + " takes no writes");
     }
 
@@ -120,8 +122,8 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                     && (status(otherTopology.primary()).getReachable() && other.getReachable())) {
                 return failed(
                         "others",
-                        otherTopology.primary() + " has been promoted already, under epoch " + otherTopology.epoch(),
-                        "look again: " + STATUS_COMMAND);
+                        otherTopology.primary() + " has already been promoted, in epoch " + otherTopology.epoch(),
+                        "To see the current roles, run: " + STATUS_COMMAND);
             }
             if (other.getReachable()
                     && state.getRole() == RegionRole.REGION_ROLE_FOLLOWER
@@ -129,7 +131,7 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 return failed(
                         "others",
                         other.getRegion() + " has changes that " + row.getName() + " lacks",
-                        "try again when they are fetched, or promote " + other.getRegion());
+                        "Retry after they have been copied, or promote " + other.getRegion() + ".");
             }
         }
         return passed("others", "no follower that answers is ahead");
@@ -142,11 +144,11 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 failed(
                         "role",
                         region + " is still copying the records",
-                        "wait until it is a follower: " + STATUS_COMMAND);
+                        "Wait until it is a follower. To check, run: " + STATUS_COMMAND);
             case REGION_ROLE_INVALIDATED ->
-                failed("role", region + " is invalidated", "omnirelay mesh replication rejoin " + region);
+                failed("role", region + " is invalidated by an earlier failover", "First run: omnirelay mesh replication rejoin " + region);
             case REGION_ROLE_PRIMARY, REGION_ROLE_UNSPECIFIED, UNRECOGNIZED ->
-                failed("role", region + " is no follower", "look again: " + STATUS_COMMAND);
+                failed("role", region + " is not a follower", "To see the current roles, run: " + STATUS_COMMAND);
         };
     }
 
@@ -157,7 +159,7 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 ? failed(
                         "descriptor",
                         "cluster " + target + " is draining or in maintenance",
-                        "make it passive first: omnirelay mesh clusters update")
+                        "First set its state to passive with: omnirelay mesh clusters update")
                 : passed("descriptor", "cluster " + target + " is in service");
     }
 
@@ -177,7 +179,7 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 : failed(
                         "lag",
                         finding,
-                        "wait until it has caught up; the limit is the longest pause, or the max lag of the clusters' failover policies");
+                        "Wait until it has caught up. The limit is the maximum write pause, or the maximum" + " lag in the clusters' failover policies if that is lower.");
     }
 
     private Cluster cluster(String id) {

@@ -99,10 +99,7 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
         if (failedCheck.isEmpty()) {
             promote(context, topology, request, pauseMs);
         } else if (!request.getOptions().getDryRun()) {
-            return new Reply.Rejected(Errors.precondition(
-                    "region " + request.getRegion() + " cannot be promoted: "
-                            + failedCheck.get().getFound(),
-                    failedCheck.get().getHint()));
+            return new Reply.Rejected(ReplicationErrors.preflightFailed(request.getRegion(), failedCheck.get()));
         }
         return ReplicationCommandHandler.accepted(context, checks);
     }
@@ -117,12 +114,10 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
             return topology.redirectError(row.getName());
         }
         if (topology.region(request.getRegion()).isEmpty()) {
-            return ReplicationCommandHandler.unknownRegion(topology, request.getRegion());
+            return ReplicationErrors.unknownRegion(topology, request.getRegion());
         }
         if (request.getForce() && !row.getName().equals(request.getRegion())) {
-            return Errors.precondition(
-                    "this is region " + row.getName() + ", and a region can only promote itself by force",
-                    "ask a node of " + request.getRegion());
+            return ReplicationErrors.forcedFromAnotherRegion(row.getName(), request.getRegion());
         }
         long expectedEpoch = request.getExpectedFailoverEpoch();
         return expectedEpoch == 0 || expectedEpoch == context.failoverEpoch()
@@ -143,8 +138,7 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
                 .setStartedAt(context.time());
         Replication.Builder record = topology.record().toBuilder();
         if (request.getForce()) {
-            // Prepares this region's counters and leases for accepting writes; true means forced.
-            FailoverHandlers.takeOver(context, true);
+            FailoverHandlers.takeOver(context, FailoverHandlers.Takeover.FORCED);
             // The new failover epoch must exceed that of every other region. Otherwise this region would be treated as
             // a replaced primary at once.
             request.getObservedList()

@@ -37,15 +37,9 @@ final class RegionChecks {
                 .id(field + ".quorumId", region.getQuorumId())
                 .text(field + ".principal", region.getPrincipal(), DomainLimits.SPIFFE_ID_MAX)
                 .that(
-                        region.getPrincipal().startsWith("spiffe://"),
-                        field + ".principal",
-                        "region " + region.getName() + " has no SPIFFE id by which it calls the others",
-                        "set replication.certificate, .key and .ca on each of its nodes")
+                        region.getPrincipal().startsWith("spiffe://"), () -> ReplicationErrors.noSpiffeId(field, region))
                 .that(
-                        region.getNodesCount() > 0 && isDistinct(region.getNodesList(), NodeAddress::getNode),
-                        field + ".nodes",
-                        "there is no node, or one is named twice",
-                        "name each of the quorum's nodes once")
+                        region.getNodesCount() > 0 && isDistinct(region.getNodesList(), NodeAddress::getNode), () -> ReplicationErrors.invalidNodes(field, region))
                 .each(
                         field + ".nodes",
                         region.getNodesCount(),
@@ -58,7 +52,7 @@ final class RegionChecks {
 
     private static void checkNode(String field, NodeAddress node, Check check) {
         check.id(field + ".node", node.getNode())
-                .required(field + ".host", node.getHost(), "a name or address by which the other regions reach it")
+                .required(field + ".host", node.getHost(), "Specify a host name or address that the other regions can reach.")
                 .text(field + ".host", node.getHost())
                 .number(field + ".httpsPort", node.getHttpsPort(), 0, PORT_MAX)
                 .number(field + ".grpcPort", node.getGrpcPort(), 1, PORT_MAX);
@@ -86,10 +80,7 @@ final class RegionChecks {
                         topology.epoch() > 0
                                 && record.getMeta().getVersion() > 0
                                 && topology.region(topology.primary()).isPresent()
-                                && isDistinct(record.getRegionsList(), Region::getName),
-                        field,
-                        "it is no replication record",
-                        "pass the one that the primary answered to AddRegion")
+                                && isDistinct(record.getRegionsList(), Region::getName), () -> ReplicationErrors.invalidReplicationRecord(field))
                 .each(field + ".regions", record.getRegionsCount(), i -> {
                     String regionField = field + ".regions[" + i + "]";
                     checkRegion(regionField, record.getRegions(i), check);

@@ -1,12 +1,10 @@
 package io.meshkit.domain.replication;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.PositionTokens;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.ChangeKind;
@@ -81,16 +79,13 @@ public final class RegionHandlers {
         if (context.region().isReplicated()) {
             return row.getName().equals(region.getName()) && row.getScope().equals(request.getScope())
                     ? null
-                    : alreadyReplicatedError(context);
+                    : ReplicationErrors.alreadyReplicated(context);
         }
         // The stored signing key records the id of its quorum, so hasKey is true only for this quorum's own id.
         if (!PositionTokens.hasKey(context.view(), region.getQuorumId())) {
-            return Errors.invalid(
-                    "region.quorumId",
-                    region.getQuorumId() + " is not the id of this quorum",
-                    "omnirelay quorum status shows it");
+            return ReplicationErrors.wrongQuorumId(region);
         }
-        context.applyPoliciesOf("GrantAccess", "");
+        context.applyPoliciesOf("GrantAccess");
         // Changing the regions grants access and promotes a cluster, so the action policies (required reason, ticket or
         // approval) of GrantAccess and PromoteCluster apply too.
         context.applyPoliciesOf("PromoteCluster", region.getName());
@@ -123,11 +118,7 @@ public final class RegionHandlers {
             // A name and a quorum id must either both match an existing region, or both be new.
             if (existingRegion.getName().equals(requestedRegion.getName())
                     != existingRegion.getQuorumId().equals(requestedRegion.getQuorumId())) {
-                return Errors.of(
-                        ErrorCode.ALREADY_EXISTS,
-                        "quorum " + existingRegion.getQuorumId() + " is region " + existingRegion.getName()
-                                + " already",
-                        "a quorum takes part once, under one name: choose another, or remove that region first");
+                return ReplicationErrors.regionExists(existingRegion);
             }
         }
         continueAbove(context, request.getHighestIssued());
@@ -140,15 +131,14 @@ public final class RegionHandlers {
                         .build());
         // Each region generates ids that equal its number modulo ID_STRIDE, so no number is left once that is reached.
         if (numberedRegion.getNumber() == Topology.ID_STRIDE) {
-            return Errors.of(
-                    ErrorCode.LIMIT_EXCEEDED, "there are " + regions.size() + " regions already", "remove one first");
+            return ReplicationErrors.tooManyRegions(regions.size());
         }
         regions.add(requestedRegion.toBuilder()
                 .setNumber(numberedRegion.getNumber())
                 .setGrantsAbove(numberedRegion.getGrantsAbove())
                 .build());
         regions.sort(Comparator.comparing(Region::getName));
-        context.applyPoliciesOf("GrantAccess", "");
+        context.applyPoliciesOf("GrantAccess");
         RegionRecords.grantReadAccess(context, requestedRegion);
         RegionRecords.ensureCluster(context, requestedRegion);
         RegionRecords.put(context, topology.record().toBuilder().clearRegions().addAllRegions(regions));
@@ -178,10 +168,10 @@ public final class RegionHandlers {
         Topology topology = Topology.of(context.view());
         Optional<Region> region = topology.region(request.getRegion());
         if (region.isEmpty()) {
-            return ReplicationCommandHandler.unknownRegion(topology, request.getRegion());
+            return ReplicationErrors.unknownRegion(topology, request.getRegion());
         }
         if (topology.primary().equals(request.getRegion())) {
-            return Errors.precondition("region " + request.getRegion() + " is the primary", "promote another first");
+            return ReplicationErrors.removalOfPrimary(request.getRegion());
         }
         RegionRecords.revokeReadAccess(context, region.get());
         RegionRecords.put(
@@ -200,9 +190,7 @@ public final class RegionHandlers {
         }
         Region thisRegion = findOwnRegion(context, record).orElse(null);
         if (thisRegion == null) {
-            return Errors.precondition(
-                    "this quorum is none of the regions",
-                    "add it at the primary first: omnirelay mesh replication add");
+            return ReplicationErrors.notAdded();
         }
         RegionRow row = context.region().row();
         if (context.region().isReplicated()) {
@@ -217,18 +205,17 @@ public final class RegionHandlers {
                 // deliver it.
                 storeIfNewer(context, record);
             }
-            return isSameMembership ? null : alreadyReplicatedError(context);
+            return isSameMembership ? null : ReplicationErrors.alreadyReplicated(context);
         }
         if (new Topology(record).primary().equals(thisRegion.getName())) {
-            return Errors.precondition(
-                    "this quorum would follow itself", "to make it a primary: omnirelay mesh replication start");
+            return ReplicationErrors.wouldFollowItself();
         }
         ErrorDetail error = prepareToFollow(context, record.getScope(), request.getReplace());
         if (error != null) {
             return error;
         }
         // Following replaces all records, including access rights, so the action policies for Restore apply.
-        context.applyPoliciesOf("Restore", "");
+        context.applyPoliciesOf("Restore");
         context.region().row(newRegionRow(thisRegion, record.getScope()).setRole(RegionRole.REGION_ROLE_BACKFILLING));
         context.region().recordHighestIssued();
         context.region()
@@ -248,7 +235,7 @@ public final class RegionHandlers {
     private static void storeIfNewer(CommandContext context, Replication record) {
         if (record.getMeta().getVersion()
                 > Topology.of(context.view()).record().getMeta().getVersion()) {
-            context.applyPoliciesOf("GrantAccess", "");
+            context.applyPoliciesOf("GrantAccess");
             record.getRegionsList().forEach(region -> RegionRecords.grantReadAccess(context, region));
             RegionRecords.copy(context, record);
         }
@@ -258,23 +245,17 @@ public final class RegionHandlers {
     private static @Nullable ErrorDetail prepareToFollow(
             CommandContext context, ReplicationScope scope, boolean replace) {
         if (context.leaseCount() > 0 && ReplicatedScope.hasLeases(scope)) {
-            return Errors.precondition(
-                    "this quorum holds " + context.leaseCount() + " leases, whose ids the primary may use, too",
-                    "stop its peers, leaders and workers, or point them at the primary; then wait until their leases have ended");
+            return ReplicationErrors.hasLeases(context.leaseCount());
         }
         // Excludes the bootstrap role bindings from replication, and returns false if no administrator would keep
         // access.
         if (!RegionRecords.makeAccessFileBindingsLocal(context, scope)) {
-            return Errors.precondition(
-                    "the primary's bindings would replace those of all administrators here",
-                    "first bind mesh.admin under an id that begins with " + ReplicatedScope.LOCAL_BINDING);
+            return ReplicationErrors.wouldLoseAdministrators();
         }
         try (ReplicatedRecordCursor records = new ReplicatedRecordCursor(context.kinds(), context.view(), scope, Keys.EMPTY, null)) {
             return replace || !records.next()
                     ? null
-                    : Errors.precondition(
-                            "this quorum holds records that the primary's would replace, such as " + records.name(),
-                            "save them (omnirelay mesh export), then allow it with --replace");
+                    : ReplicationErrors.wouldReplaceRecords(records.name());
         }
     }
 
@@ -287,11 +268,9 @@ public final class RegionHandlers {
         if (row.getRole() != RegionRole.REGION_ROLE_PRIMARY) {
             // The quorum accepts writes from here on, as after a forced promotion.
             context.applyPoliciesOf("PromoteCluster", row.getName());
-            // True means forced: the primary does not hand over.
-            FailoverHandlers.takeOver(context, true);
+            FailoverHandlers.takeOver(context, FailoverHandlers.Takeover.FORCED);
         } else if (record.getRegionsCount() > 1) {
-            return Errors.precondition(
-                    "other regions follow " + row.getName(), "promote one of them, or remove them all first");
+            return ReplicationErrors.hasFollowers(row.getName());
         }
         detach(context, record);
         return null;
@@ -316,12 +295,5 @@ public final class RegionHandlers {
         return topology.record().getRegionsList().stream()
                 .filter(region -> !region.getName().equals(name))
                 .toList();
-    }
-
-    private static ErrorDetail alreadyReplicatedError(CommandContext context) {
-        return Errors.precondition(
-                "this quorum is region " + context.region().row().getName() + " already, with "
-                        + Topology.of(context.view()).primary() + " as its primary",
-                "a quorum takes part in one replication, so that changes cannot go round in a loop: omnirelay mesh replication leave");
     }
 }

@@ -4,12 +4,12 @@ import static io.meshkit.domain.access.BindingKind.BINDING;
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.ChangeKind;
@@ -124,7 +124,7 @@ final class RegionRecords {
      *     is not set up, or an administrator's binding is local
      */
     static boolean makeAccessFileBindingsLocal(CommandContext context, ReplicationScope scope) {
-        if (!BINDING.isReplicated(scope, "") || context.accessRevision() == 0) {
+        if (!BINDING.isReplicatedByDefault(scope) || context.accessRevision() == 0) {
             return true;
         }
         boolean hasLocalAdmin = false;

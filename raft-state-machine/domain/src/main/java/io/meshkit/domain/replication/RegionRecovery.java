@@ -12,7 +12,6 @@ import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.storage.StoreView;
@@ -49,11 +48,7 @@ public final class RegionRecovery {
                 .findFirst()
                 .orElse(null);
         if (region == null || record.getRegionsCount() == 1) {
-            return Errors.precondition(
-                    "the source is from a time when this quorum was not one of several regions, so it knows no"
-                            + " primary to follow",
-                    "recover from another source, or with --leave-replication and then: omnirelay mesh replication"
-                            + " add");
+            return ReplicationErrors.noPrimaryInSource();
         }
         context.region()
                 .row(RegionHandlers.newRegionRow(region, record.getScope())

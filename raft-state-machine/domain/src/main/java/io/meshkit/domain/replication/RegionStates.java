@@ -15,7 +15,6 @@ import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
@@ -75,8 +74,7 @@ public final class RegionStates {
     }
 
     public static ErrorDetail notReplicated() {
-        return Errors.precondition(
-                "this quorum takes part in no replication", "begin with: omnirelay mesh replication start");
+        return ReplicationErrors.notReplicated();
     }
 
     /**
@@ -220,7 +218,7 @@ public final class RegionStates {
             Cluster cluster = CLUSTER.get(view, CLUSTER.ref(name));
             boolean isPrimary = name.equals(topology.primary());
             if (cluster == null) {
-                mismatches.add("no cluster describes region " + name);
+                mismatches.add("there is no cluster record for region " + name);
             } else if (isPrimary != (cluster.getState() == ClusterState.CLUSTER_STATE_ACTIVE)) {
                 mismatches.add("cluster " + name + " is " + (isPrimary ? "not " : "") + "active, but the primary is "
                         + topology.primary());

@@ -1,17 +1,14 @@
 package io.meshkit.domain.replication;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PreflightCheck;
-import io.meshkit.v1.Region;
 import io.meshkit.v1.ReplicationMutationResponse;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -77,11 +74,5 @@ record ReplicationCommandHandler<Q extends Message>(Q requestPrototype, BiConsum
     /** Returns an error unless this quorum is the primary region and accepts writes, otherwise null. */
     static @Nullable ErrorDetail checkPrimary(CommandContext context) {
         return context.region().isReplicated() ? context.region().checkMayWrite() : RegionStates.notReplicated();
-    }
-
-    static ErrorDetail unknownRegion(Topology topology, String name) {
-        List<String> names =
-                topology.record().getRegionsList().stream().map(Region::getName).toList();
-        return Errors.of(ErrorCode.NOT_FOUND, "there is no region " + name, "there are: " + String.join(", ", names));
     }
 }

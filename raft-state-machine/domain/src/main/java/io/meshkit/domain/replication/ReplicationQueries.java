@@ -8,7 +8,6 @@ import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
@@ -66,10 +65,7 @@ public final class ReplicationQueries {
                         || Keys.compare(
                                         request.getFromKey().toByteArray(),
                                         request.getToKey().toByteArray())
-                                < 0,
-                "toKey",
-                "it is not after fromKey",
-                "pass the nextKey of answers");
+                                < 0, ReplicationErrors::invalidKeyRange);
         // Finds the first local revision after the requested position (0 if it is not retained), to hash the state just
         // before that revision.
         long resumeRevision = check.isClean() ? RegionStates.resumeRevision(view, request.getPosition()) : 0;
@@ -78,9 +74,7 @@ public final class ReplicationQueries {
                         instanceof HistoricalView.Result.View(StoreView pastView)) {
             return new QueryResult.Answered(hash(kinds, pastView, request));
         }
-        return new QueryResult.Refused(Errors.precondition(
-                "the records at sequence " + request.getPosition().getSequence() + " cannot be shown here",
-                "compare regions when they have caught up with each other"));
+        return new QueryResult.Refused(ReplicationErrors.positionUnavailable(request));
     }
 
     private static HashReplicatedRecordsResponse hash(KindCatalog kinds, StoreView view, HashReplicatedRecordsRequest request) {

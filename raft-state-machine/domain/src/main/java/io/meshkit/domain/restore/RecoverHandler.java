@@ -4,8 +4,8 @@ import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.access.CredentialHashes;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.LeasePauses;
@@ -14,7 +14,6 @@ import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Restoration;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.leadership.LeadershipKind;
-import io.meshkit.domain.workers.WorkerKind;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.replication.CopyHandlers;
 import io.meshkit.domain.replication.RegionHandlers;
@@ -22,8 +21,8 @@ import io.meshkit.domain.replication.RegionRecovery;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.domain.workers.WorkerKind;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.ErrorDetail;
@@ -64,10 +63,7 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
     @Override
     public void check(RecoverRequest request, Check check) {
         check.that(
-                request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET,
-                "begin",
-                "the request has no step",
-                "load, begin or shardsAfter");
+                request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET, RestoreErrors::recoveryStepMissing);
         // Rejects records of a kind that this version does not know.
         RestoreHandler.checkKnown(request.getLoad().getRecordsList(), check);
     }
@@ -82,10 +78,10 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
             case LOAD -> load(context, request.getLoad());
             case BEGIN -> error = begin(context, request.getBegin());
             case SHARDS_AFTER -> response.setNextKey(renewShardEpochs(context, request.getShardsAfter()));
-            case STEP_NOT_SET -> throw new IllegalStateException("checked before");
+            case STEP_NOT_SET -> throw new IllegalStateException("the request has no step, but passed validation");
         }
         // The reply has no etag, and reports the current revision if nothing changed.
-        return error == null ? new Reply.Accepted(response, "", context.nextRevision() - 1) : new Reply.Rejected(error);
+        return error == null ? Reply.Accepted.atCurrentRevision(response, context) : new Reply.Rejected(error);
     }
 
     private static void load(CommandContext context, RecoverLoad part) {
@@ -164,17 +160,11 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
     private static @Nullable ErrorDetail checkCanStandAlone(
             CommandContext context, Replication replication, boolean mayLeaveReplication) {
         if (context.region().row().getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
-            return Errors.precondition(
-                    "this region was copying the primary's records, so its own are incomplete",
-                    "recover with --rejoin, or from a backup");
+            return RestoreErrors.incompleteCopy();
         }
         return replication.getRegionsCount() <= 1 || mayLeaveReplication
                 ? null
-                : Errors.precondition(
-                        "the quorum is one of " + replication.getRegionsCount()
-                                + " regions, and another may have newer records or be the primary by now",
-                        "promote another region if this one was the primary; then recover with --rejoin. If all other"
-                                + " regions are lost, use --leave-replication, which creates an independent quorum");
+                : RestoreErrors.otherRegionsExist(replication);
     }
 
     private static void removeLeadersAndWorkers(CommandContext context, boolean skipWait) {

@@ -63,29 +63,20 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
 
     @Override
     public void check(RestoreRequest request, Check check) {
-        check.required("restoreId", request.getRestoreId(), "any text, the same in all steps")
+        check.required("restoreId", request.getRestoreId(), "Choose an id, and use it in every step of the restore.")
                 .text("restoreId", request.getRestoreId(), ID_BYTES_MAX)
                 .text("begin.command", request.getBegin().getCommand(), COMMAND_BYTES_MAX)
                 .that(
-                        request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET,
-                        "begin",
-                        "the request has no step",
-                        "begin, part or finish")
+                        request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET, RestoreErrors::restoreStepMissing)
                 .that(
-                        request.getBegin().getRevision() >= 0,
-                        "begin.revision",
-                        "the revision is negative",
-                        "the revision of the backup");
+                        request.getBegin().getRevision() >= 0, () -> Errors.negative("begin.revision", request.getBegin().getRevision()));
         checkKnown(request.getPart().getRecordsList(), check);
     }
 
     static void checkKnown(List<RegistryRecord> records, Check check) {
         for (RegistryRecord record : records) {
             check.that(
-                    record.getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
-                    "part.records",
-                    "a record of a kind that this version does not know",
-                    "upgrade the quorum to the version that made the backup");
+                    record.getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET, RestoreErrors::unknownRecordKind);
         }
     }
 
@@ -96,7 +87,7 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
             case PART -> applyPart(context, request.getRestoreId(), request.getPart());
             case FINISH ->
                 finish(context, request.getRestoreId(), request.getFinish().getParts());
-            case STEP_NOT_SET -> throw new IllegalStateException("checked before");
+            case STEP_NOT_SET -> throw new IllegalStateException("the request has no step, but passed validation");
         };
     }
 
@@ -155,9 +146,7 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
     private static @Nullable ErrorDetail checkCanBegin(CommandContext context, RestoreBegin begin) {
         RegionContext region = context.region();
         if (region.isReplicated() && !begin.hasCounters()) {
-            return Errors.precondition(
-                    "this quorum is region " + region.row().getName() + ": a restore would not reach the others",
-                    "take it out first: omnirelay mesh replication leave; afterwards let the others follow it again");
+            return RestoreErrors.restoreNotReplicated(region.row().getName());
         }
         ErrorDetail notPrimaryError = region.isReplicated() ? region.checkMayWrite() : null;
         if (notPrimaryError != null) {
@@ -167,10 +156,7 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         if (existingRecordCount > 0
                 && !begin.getReplace()
                 && context.restoration().restoreProgress() == null) {
-            return Errors.precondition(
-                    "the registry holds " + existingRecordCount + " records",
-                    "restore into a new quorum, or replace them with those of the backup: omnirelay mesh backup"
-                            + " restore --replace");
+            return RestoreErrors.registryNotEmpty(existingRecordCount);
         }
         return context.featureLevel() < FeatureLevel.RECOVERY
                 ? null
@@ -274,21 +260,16 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
     /** Returns an error unless this restore is running and exactly {@code parts} parts have arrived. */
     private static @Nullable ErrorDetail checkSequence(@Nullable RestoreRow runningRestore, String id, long parts) {
         if (runningRestore == null || !runningRestore.getId().equals(id)) {
-            return Errors.precondition(
-                    runningRestore == null
-                            ? "no restore is running"
-                            : "another restore has begun since: " + runningRestore.getId(),
-                    "begin the restore again");
+            return RestoreErrors.restoreNotRunning(runningRestore);
         }
         return runningRestore.getParts() == parts
                 ? null
-                : Errors.precondition(
-                        runningRestore.getParts() + " parts have arrived, not " + parts, "begin the restore again");
+                : RestoreErrors.partOutOfOrder(runningRestore.getParts(), parts);
     }
 
     private static Reply rejected(@Nullable ErrorDetail error) {
         if (error == null) {
-            throw new IllegalStateException("nothing to refuse");
+            throw new IllegalStateException("a rejection requires an error");
         }
         return new Reply.Rejected(error);
     }
@@ -305,6 +286,6 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
                 .setRecords(records)
                 .setWaitMs(waitMs)
                 .setAccessSkipped(runningRestore != null && runningRestore.getSkipsAccess());
-        return new Reply.Accepted(response, "", context.nextRevision() - 1);
+        return Reply.Accepted.atCurrentRevision(response, context);
     }
 }

@@ -29,7 +29,7 @@ public final class Bytes {
         try {
             message.writeTo(out);
         } catch (IOException e) {
-            throw new IllegalStateException("writing to an array of the right size", e);
+            throw new IllegalStateException("failed to serialize into a preallocated array", e);
         }
         out.checkNoSpaceLeft();
         return bytes;
@@ -40,7 +40,7 @@ public final class Bytes {
         try {
             return parser.parseFrom(row);
         } catch (InvalidProtocolBufferException e) {
-            throw new StorageException("an unreadable row", e);
+            throw new StorageException("failed to parse a row of the store", e);
         }
     }
 
@@ -49,7 +49,7 @@ public final class Bytes {
         try {
             return (MessageDigest) SHA_256.clone();
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the platform's SHA-256 can be copied", e);
+            throw new IllegalStateException("the platform's SHA-256 cannot be cloned", e);
         }
     }
 
@@ -57,7 +57,7 @@ public final class Bytes {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+            throw new IllegalStateException("this Java runtime does not support SHA-256", e);
         }
     }
 }

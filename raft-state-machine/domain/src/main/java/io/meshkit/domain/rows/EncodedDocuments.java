@@ -233,7 +233,7 @@ public final class EncodedDocuments {
                 }
             }
         } catch (IOException e) {
-            throw new StorageException("an unreadable row", e);
+            throw new StorageException("failed to parse a row of the store", e);
         }
         return values;
     }

@@ -41,7 +41,7 @@ public final class EncodedParts {
         try {
             writeHeader(out, field, content.length);
         } catch (IOException e) {
-            throw new IllegalStateException("writing to an array of the right size", e);
+            throw new IllegalStateException("failed to serialize into a preallocated array", e);
         }
         out.checkNoSpaceLeft();
         return UnsafeByteOperations.unsafeWrap(head)

@@ -65,12 +65,12 @@ public final class JournalRows {
                 writeOffset = repeat.offset + repeat.bytes;
             }
             if (row.length - readOffset != wholeRow.length - writeOffset) {
-                throw new StorageException("a packed journal row of the wrong size");
+                throw new StorageException("a compressed journal entry has the wrong size");
             }
             System.arraycopy(row, readOffset, wholeRow, writeOffset, row.length - readOffset);
             return wholeRow;
         } catch (IOException | IndexOutOfBoundsException | NegativeArraySizeException e) {
-            throw new StorageException("an unreadable journal row", e);
+            throw new StorageException("failed to decompress a journal entry", e);
         }
     }
 
@@ -142,7 +142,7 @@ public final class JournalRows {
             }
             out.writeRawBytes(wholeRow, readOffset, wholeBytes - readOffset);
         } catch (IOException e) {
-            throw new IllegalStateException("writing to an array of the right size", e);
+            throw new IllegalStateException("failed to serialize into a preallocated array", e);
         }
         out.checkNoSpaceLeft();
         return row;

@@ -75,7 +75,7 @@ public final class PositionTokens {
             this.macPrototype = Mac.getInstance(ALGORITHM);
             macPrototype.init(new SecretKeySpec(key, ALGORITHM));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+            throw new IllegalStateException("this Java runtime does not support " + ALGORITHM, e);
         }
     }
 
@@ -178,7 +178,7 @@ public final class PositionTokens {
         try {
             return ((Mac) macPrototype.clone()).doFinal(content);
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the platform's " + ALGORITHM + " can be cloned", e);
+            throw new IllegalStateException("the platform's " + ALGORITHM + " cannot be cloned", e);
         }
     }
 }

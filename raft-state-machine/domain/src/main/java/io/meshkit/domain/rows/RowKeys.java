@@ -17,6 +17,8 @@ import java.util.List;
  * <p>The tags are stored, so changing one changes the storage format.
  */
 public final class RowKeys {
+    public static final int TAG_BYTES = 1;
+
     // In the records table, a kind's tag is the number of its field in RegistryRecord. A new kind needs no constant.
     public static final int PEER = RegistryRecord.PEER_FIELD_NUMBER;
     public static final int CLUSTER = RegistryRecord.CLUSTER_FIELD_NUMBER;

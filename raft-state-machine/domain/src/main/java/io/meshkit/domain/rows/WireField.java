@@ -42,7 +42,7 @@ public record WireField(
                         WireFormat.getTagFieldNumber(tag), message.substring(start, in.getTotalBytesRead()), content));
             }
         } catch (IOException e) {
-            throw new StorageException("an unreadable row", e);
+            throw new StorageException("failed to parse a row of the store", e);
         }
         return fields;
     }
@@ -62,7 +62,7 @@ public record WireField(
         try {
             message.mergeFrom(encoded);
         } catch (InvalidProtocolBufferException e) {
-            throw new StorageException("an unreadable row", e);
+            throw new StorageException("failed to parse a row of the store", e);
         }
     }
 }

@@ -58,7 +58,7 @@ public final class Operations {
     public static FieldDescriptor operationField(Command command) {
         FieldDescriptor field = command.getOneofFieldDescriptor(OPERATION);
         if (field == null) {
-            throw new IllegalStateException("command without an operation that this version knows; unknown fields: "
+            throw new IllegalStateException("the command has no operation that this version knows; unknown fields: "
                     + command.getUnknownFields().asMap().keySet());
         }
         return field;

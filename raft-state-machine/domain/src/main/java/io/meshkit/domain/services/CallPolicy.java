@@ -2,6 +2,7 @@ package io.meshkit.domain.services;
 
 import com.google.protobuf.Duration;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceTls;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
  */
 public final class CallPolicy {
     /** gRPC makes at most five attempts, including the first. */
-    private static final int RETRIES_MAX = 4;
+    static final int RETRIES_MAX = 4;
 
     /** The default of both Envoy and gRPC. */
     private static final int CONCURRENT_CALLS_DEFAULT = 1_024;
@@ -89,38 +90,20 @@ public final class CallPolicy {
 
     static void check(Service service, Check check) {
         check.that(
-                        !service.hasTimeout() || isValidTimeout(service.getTimeout()),
-                        "service.timeout",
-                        "the timeout is out of range",
-                        "1 ms to 1 day; or leave it out, for no limit")
+                        !service.hasTimeout() || isValidTimeout(service.getTimeout()), ServiceErrors::invalidTimeout)
                 .that(
-                        service.getRetries() >= 0 && service.getRetries() <= RETRIES_MAX,
-                        "service.retries",
-                        "the number of retries is " + service.getRetries(),
-                        "0–" + RETRIES_MAX)
+                        service.getRetries() >= 0 && service.getRetries() <= RETRIES_MAX, () -> Errors.outOfRange("service.retries", service.getRetries(), 0, RETRIES_MAX))
                 .that(
-                        service.getRetryOnCount() == 0 || service.getRetries() > 0,
-                        "service.retryOn",
-                        "the service names failures to retry, but has no retries",
-                        "set retries to 1–" + RETRIES_MAX)
+                        service.getRetryOnCount() == 0 || service.getRetries() > 0, () -> ServiceErrors.retriesDisabled("service.retryOn"))
                 .each(
                         "service.retryOn",
                         service.getRetryOnCount(),
                         i -> check.that(
-                                RETRY_CONDITIONS.contains(service.getRetryOn(i)),
-                                "service.retryOn[" + i + "]",
-                                "unknown failure: " + Check.quote(service.getRetryOn(i)),
-                                "one of " + String.join(", ", RETRY_CONDITIONS)))
+                                RETRY_CONDITIONS.contains(service.getRetryOn(i)), () -> Errors.unknownValue("service.retryOn[" + i + "]", "retry condition", service.getRetryOn(i), RETRY_CONDITIONS)))
                 .that(
-                        !service.getTransport().equals("tcp") || !(service.hasTimeout() || service.getRetries() > 0),
-                        "service.transport",
-                        "a tcp service has no calls that could time out or be retried",
-                        "leave out the timeout and the retries")
+                        !service.getTransport().equals("tcp") || !(service.hasTimeout() || service.getRetries() > 0), ServiceErrors::callPolicyForTcp)
                 .that(
-                        !service.getTransport().equals("http") || !service.hasTls(),
-                        "service.tls",
-                        "http endpoints have no TLS",
-                        "use the transport https");
+                        !service.getTransport().equals("http") || !service.hasTls(), ServiceErrors::tlsForHttp);
         checkTls(service.getTls(), check);
         checkLimits(service, check);
         checkHostHeader(service, check);
@@ -128,39 +111,21 @@ public final class CallPolicy {
 
     private static void checkLimits(Service service, Check check) {
         check.that(
-                        !service.hasConnectTimeout() || isValidTimeout(service.getConnectTimeout()),
-                        "service.connectTimeout",
-                        "the connect timeout is out of range",
-                        "1 ms to 1 day; or leave it out, for the default")
+                        !service.hasConnectTimeout() || isValidTimeout(service.getConnectTimeout()), ServiceErrors::invalidConnectTimeout)
                 .that(
-                        service.getMaxConcurrentCalls() >= 0,
-                        "service.maxConcurrentCalls",
-                        "the limit on concurrent calls is " + service.getMaxConcurrentCalls(),
-                        "1 or more; or leave it out, for " + CONCURRENT_CALLS_DEFAULT)
+                        service.getMaxConcurrentCalls() >= 0, () -> Errors.negative("service.maxConcurrentCalls", service.getMaxConcurrentCalls()))
                 .that(
-                        service.getMaxConcurrentRetries() >= 0,
-                        "service.maxConcurrentRetries",
-                        "the limit on concurrent retries is " + service.getMaxConcurrentRetries(),
-                        "1 or more; or leave it out, for a quarter of maxConcurrentCalls")
+                        service.getMaxConcurrentRetries() >= 0, () -> Errors.negative("service.maxConcurrentRetries", service.getMaxConcurrentRetries()))
                 .that(
-                        service.getMaxConcurrentRetries() == 0 || service.getRetries() > 0,
-                        "service.maxConcurrentRetries",
-                        "the service limits concurrent retries, but has no retries",
-                        "set retries to 1–" + RETRIES_MAX);
+                        service.getMaxConcurrentRetries() == 0 || service.getRetries() > 0, () -> ServiceErrors.retriesDisabled("service.maxConcurrentRetries"));
     }
 
     private static void checkHostHeader(Service service, Check check) {
         String host = service.getHostHeader();
         check.that(
-                        host.isEmpty() || HOST_HEADER.matcher(host).matches(),
-                        "service.hostHeader",
-                        "not a host name with an optional port: " + Check.quote(host),
-                        "for example api.example.org or api.example.org:8443")
+                        host.isEmpty() || HOST_HEADER.matcher(host).matches(), () -> ServiceErrors.invalidHostHeader(host))
                 .that(
-                        host.isEmpty() || !service.getTransport().equals("tcp"),
-                        "service.hostHeader",
-                        "a tcp service has no Host header",
-                        "leave it out");
+                        host.isEmpty() || !service.getTransport().equals("tcp"), ServiceErrors::hostHeaderForTcp);
     }
 
     private static boolean isValidTimeout(Duration timeout) {
@@ -175,32 +140,20 @@ public final class CallPolicy {
     private static void checkTls(ServiceTls tls, Check check) {
         check.that(
                         tls.getServerName().isEmpty()
-                                || HOST_NAME.matcher(tls.getServerName()).matches(),
-                        "service.tls.serverName",
-                        "not a host name: " + Check.quote(tls.getServerName()),
-                        "for example orders.example.org")
+                                || HOST_NAME.matcher(tls.getServerName()).matches(), () -> ServiceErrors.invalidServerName(tls))
                 .texts("service.tls.subjectAltNames", tls.getSubjectAltNamesList())
                 .each(
                         "service.tls.subjectAltNames",
                         tls.getSubjectAltNamesCount(),
                         i -> check.that(
-                                ALT_NAME.matcher(tls.getSubjectAltNames(i)).matches(),
-                                "service.tls.subjectAltNames[" + i + "]",
-                                "not a DNS name or a URI: " + Check.quote(tls.getSubjectAltNames(i)),
-                                "for example orders.example.org, or a SPIFFE ID"))
+                                ALT_NAME.matcher(tls.getSubjectAltNames(i)).matches(), () -> ServiceErrors.invalidSubjectAltName("service.tls.subjectAltNames[" + i + "]", tls.getSubjectAltNames(i))))
                 .text("service.tls.caFile", tls.getCaFile())
                 .that(
                         tls.getCaFile().isEmpty()
-                                || ABSOLUTE_PATH.matcher(tls.getCaFile()).matches(),
-                        "service.tls.caFile",
-                        "not an absolute path: " + Check.quote(tls.getCaFile()),
-                        "for example /etc/ssl/certs/ca-certificates.crt; or leave it out, for the registry's CA")
+                                || ABSOLUTE_PATH.matcher(tls.getCaFile()).matches(), () -> ServiceErrors.relativeCaFile(tls))
                 .that(
                         tls.getCaFile().isEmpty()
                                 || !tls.getServerName().isEmpty()
-                                || tls.getSubjectAltNamesCount() > 0,
-                        "service.tls.serverName",
-                        "without a name to verify, any certificate of these CAs would be accepted",
-                        "set serverName or subjectAltNames");
+                                || tls.getSubjectAltNamesCount() > 0, ServiceErrors::caFileWithoutName);
     }
 }

@@ -88,7 +88,7 @@ public final class ResolvedService {
                 exclusions.put(instance.peerId(), exclusion);
             }
         }
-        List<ServiceInstance> fallback = serving("").isEmpty() ? ignoringSuspicion() : this.instances;
+        List<ServiceInstance> fallback = servingByDefault().isEmpty() ? ignoringSuspicion() : this.instances;
         this.withSuspects = fallback.equals(this.instances)
                 ? this
                 : new ResolvedService(service, fallback, clusters, holders, nameTaken, featureLevel);
@@ -224,6 +224,11 @@ public final class ResolvedService {
     /** Returns the instances that receive calls, in any subset. */
     public List<ServiceInstance> serving() {
         return Collections.unmodifiableList(servingInstances);
+    }
+
+    /** Returns the instances that receive calls that specify no subset. */
+    public List<ServiceInstance> servingByDefault() {
+        return serving("");
     }
 
     /**

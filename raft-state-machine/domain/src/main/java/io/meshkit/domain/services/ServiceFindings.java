@@ -51,8 +51,7 @@ public final class ServiceFindings {
         if (resolution.isNameTaken()) {
             findings.add(
                     ServiceFindingKind.SERVICE_FINDING_KIND_NAME_TAKEN,
-                    "DNS and Envoy's routes by host do not lead here, because they ignore case and another spelling has"
-                            + " the name; add a name of its own with: omnirelay mesh services put NAME --role "
+                    "DNS and Envoy's host routes ignore case, and resolve this name to another service;" + " to give this one a distinct name, run: omnirelay mesh services put NAME --role "
                             + resolution.service().getName());
         }
         if (resolution.instances().isEmpty()) {
@@ -116,7 +115,7 @@ public final class ServiceFindings {
             conditions.add("the labels " + service.getLabelSelector());
         }
         if (service.getClustersCount() > 0) {
-            conditions.add("no other cluster than " + abbreviate(service.getClustersList()));
+            conditions.add("one of the clusters " + abbreviate(service.getClustersList()));
         }
         add(SERVICE_FINDING_KIND_NO_PEERS, "no peer has " + conditions);
     }
@@ -140,19 +139,18 @@ public final class ServiceFindings {
                         .add(instance.peerId());
             }
         }
-        // The empty subset name selects the peers that receive the service's ordinary traffic.
-        if (resolution.serving("").isEmpty()) {
+        if (resolution.servingByDefault().isEmpty()) {
             StringJoiner reasons = new StringJoiner(", ", " (", ")").setEmptyValue("");
             peerIdsByExclusion.forEach((exclusion, ids) -> reasons.add(exclusion.reason() + ": " + ids.size()));
             add(
                     SERVICE_FINDING_KIND_NO_ENDPOINTS,
-                    resolution.advertised().serving("").isEmpty()
-                            ? "no peer takes its calls" + reasons
+                    resolution.advertised().servingByDefault().isEmpty()
+                            ? "no peer can receive calls" + reasons
                             : "no peer is available" + reasons + ", so the suspect ones still get its calls");
         }
         peerIdsByExclusion.forEach((exclusion, ids) -> {
             if (exclusion.finding() != null) {
-                addFor(ids, exclusion.finding(), "left out, " + exclusion.reason());
+                addFor(ids, exclusion.finding(), "excluded, " + exclusion.reason());
             }
         });
         addFor(
@@ -165,7 +163,7 @@ public final class ServiceFindings {
         addFor(
                 servingPeerIds(instance -> instance.subsets().size() > 1),
                 SERVICE_FINDING_KIND_OVERLAP,
-                "several subsets match, and the first counts");
+                "peers that match several subsets, of which the first is used");
         addFor(
                 service.getSubsetsList().stream()
                         .filter(subset -> subset.getWeight() > 0)

@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.DeleteServiceRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -64,38 +65,23 @@ public final class ServiceHandlers {
                 .that(
                         service.getRolesCount() == 0
                                 || (service.getRole().isEmpty()
-                                        && !service.getLabelSelector().isBlank()),
-                        "service.roles",
-                        "several roles need a label selector, and take the place of role",
-                        "add a selector and leave role out, or name one role")
+                                        && !service.getLabelSelector().isBlank()), ServiceErrors::invalidRoles)
                 .that(
-                        !service.getAnyRole() || ServiceRules.roles(service).isEmpty(),
-                        "service.anyRole",
-                        "a service of any role needs a label selector, and cannot name a role",
-                        "leave anyRole out, or give only a selector")
+                        !service.getAnyRole() || ServiceRules.roles(service).isEmpty(), ServiceErrors::invalidAnyRole)
                 .text("service.description", service.getDescription())
                 .optionalId("service.shardNamespace", service.getShardNamespace())
                 .knownOrUnset("service.locality", service.getLocality())
                 .that(
-                        service.getTransport().isEmpty() || ServiceSelector.TRANSPORTS.contains(service.getTransport()),
-                        "service.transport",
-                        "a service cannot have the transport " + Check.quote(service.getTransport()),
-                        "grpc, http2, http, https or tcp; or leave it out")
+                        service.getTransport().isEmpty() || ServiceSelector.TRANSPORTS.contains(service.getTransport()), () -> ServiceErrors.unsupportedTransport(service))
                 .that(
-                        service.getPort() >= 0 && service.getPort() <= PORT_MAX,
-                        "service.port",
-                        "the port is " + service.getPort(),
-                        "1–65535; or leave it out, for the port of each peer's endpoint")
+                        service.getPort() >= 0 && service.getPort() <= PORT_MAX, () -> Errors.outOfRangeOrUnset("service.port", service.getPort(), PORT_MAX))
                 .each(
                         "service.subsets",
                         service.getSubsetsCount(),
                         i -> checkSubset("service.subsets[" + i + "]", service.getSubsets(i), names, check))
                 .that(
                         service.getSubsetsCount() == 0
-                                || service.getSubsetsList().stream().anyMatch(subset -> subset.getWeight() > 0),
-                        "service.subsets",
-                        "no subset has a weight, so none would get calls",
-                        "give at least one a weight above 0");
+                                || service.getSubsetsList().stream().anyMatch(subset -> subset.getWeight() > 0), ServiceErrors::noWeightedSubset);
         CallPolicy.check(service, check);
     }
 
@@ -104,14 +90,8 @@ public final class ServiceHandlers {
         LabelSelector.parse(field + ".labelSelector", subset.getLabelSelector(), check);
         check.text(field + ".meshVersion", subset.getMeshVersion())
                 .that(
-                        names.add(subset.getName()),
-                        field + ".name",
-                        "two subsets are called " + Check.quote(subset.getName()),
-                        "give each a name of its own")
+                        names.add(subset.getName()), () -> Errors.duplicate(field + ".name", "subset", subset.getName()))
                 .that(
-                        subset.getWeight() >= 0 && subset.getWeight() <= DomainLimits.SUBSET_WEIGHT_MAX,
-                        field + ".weight",
-                        "the weight is " + subset.getWeight(),
-                        "0–" + DomainLimits.SUBSET_WEIGHT_MAX);
+                        subset.getWeight() >= 0 && subset.getWeight() <= DomainLimits.SUBSET_WEIGHT_MAX, () -> Errors.outOfRange(field + ".weight", subset.getWeight(), 0, DomainLimits.SUBSET_WEIGHT_MAX));
     }
 }

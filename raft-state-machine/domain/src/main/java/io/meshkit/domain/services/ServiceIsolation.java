@@ -3,14 +3,12 @@ package io.meshkit.domain.services;
 import static io.meshkit.domain.peers.PeerKind.PEER;
 import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.records.DnsSpellings;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.Binding;
@@ -55,29 +53,19 @@ final class ServiceIsolation {
         // The checkAccess methods return an error, or null if access is allowed.
         boolean hasLimitedPermissions = context.authority().checkAccessToAllRecords(request, context.timeMs()) != null;
         if (hasLimitedPermissions && !mayAddRoles(current)) {
-            return forbidden(
-                    "select a role that its bindings do not cover",
-                    "name your own role, or ask an administrator whose binding is not limited");
+            return ServiceErrors.roleNotCovered(context.principal());
         }
         if (hasLimitedPermissions && current == null && !mayTakeName()) {
-            return forbidden(
-                    "take the name of a role that its bindings do not cover",
-                    "choose another name, or ask an administrator whose binding is not limited");
+            return ServiceErrors.nameNotCovered(context.principal());
         }
         if (current == null && DnsNames.resolveRecord(context.view(), service.getName()) != null) {
-            return Errors.precondition(
-                    "the name of another service record differs from " + service.getName() + " only in case",
-                    "choose another name, because DNS and Envoy ignore case");
+            return ServiceErrors.nameDiffersOnlyInCase(service);
         }
         // An "open" service selects peers of any role, without the explicit anyRole confirmation.
         if (ServiceRules.isOpen(service)
                 && (current == null || !ServiceRules.isOpen(current))
                 && anyBindingLimitsPeerRoles()) {
-            return Errors.invalid(
-                    "service.role",
-                    "the service selects peers only by their labels, so a credential that is limited to another role"
-                            + " could take its traffic",
-                    "name the role of its peers (--role), or confirm that any peer may join (--any-role, or anyRole)");
+            return ServiceErrors.anyRoleNotConfirmed();
         }
         return null;
     }
@@ -129,9 +117,5 @@ final class ServiceIsolation {
             }
         }
         return false;
-    }
-
-    private ErrorDetail forbidden(String action, String hint) {
-        return Errors.of(ErrorCode.FORBIDDEN, context.principal() + " may not have a service " + action, hint);
     }
 }

@@ -1,11 +1,9 @@
 package io.meshkit.domain.services;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.records.DnsSpellings;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.ErrorDetail;
 import java.util.regex.Pattern;
@@ -21,24 +19,18 @@ public final class ServiceNames {
 
     /** Validates a name that is being looked up. */
     public static void check(String field, String name, Check check) {
-        check.required(field, name, "give the name of a service or a role").text(field, name);
+        check.required(field, name, "Specify the name of a service or a role.").text(field, name);
     }
 
     static void checkRecord(String field, String name, Check check) {
         check.id(field, name)
                 .that(
-                        ServiceRules.fitsXds(name),
-                        field,
-                        "xDS reserves the name " + Check.quote(name),
-                        "choose another");
+                        ServiceRules.fitsXds(name), () -> ServiceErrors.reservedName(field, name));
     }
 
     static void checkSubset(String field, String name, Check check) {
         check.that(
-                LABEL.matcher(name).matches(),
-                field,
-                "not a name that DNS can carry: " + Check.quote(name),
-                "1–63 of a–z 0–9 -, starting and ending with a letter or digit");
+                LABEL.matcher(name).matches(), () -> ServiceErrors.invalidSubsetName(field, name));
     }
 
     /** Returns the feature level at which all members accept the service's name in the command. */
@@ -56,9 +48,6 @@ public final class ServiceNames {
     }
 
     public static ErrorDetail notFound(String name) {
-        return Errors.of(
-                ErrorCode.NOT_FOUND,
-                "no service and no role is called " + Check.quote(name),
-                "check the name, or register an instance; an administrator can list them with omnirelay mesh services status");
+        return ServiceErrors.notFound(name);
     }
 }

@@ -1,8 +1,7 @@
 package io.meshkit.domain.shards;
-import io.meshkit.domain.workers.WorkerHandlers;
 
-import static io.meshkit.domain.workers.WorkerKind.WORKER;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
@@ -13,6 +12,8 @@ import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.workers.WorkerHandlers;
 import io.meshkit.v1.ClaimShardsRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ReleaseShardsRequest;
@@ -126,11 +127,8 @@ public final class HoldHandlers {
     private static void check(ClaimRequest claimRequest, Check check) {
         WorkerHandlers.check(claimRequest.namespace(), claimRequest.nodeId(), claimRequest.leaseId(), check);
         check.that(
-                        claimRequest.leaseId() > 0,
-                        "leaseId",
-                        "the lease is missing",
-                        "the worker's, as its registration said")
-                .that(!claimRequest.shards().isEmpty(), "shards", "there are no shards", "name at least one")
+                        claimRequest.leaseId() > 0, ShardErrors::leaseMissing)
+                .that(!claimRequest.shards().isEmpty(), () -> Errors.emptyList("shards"))
                 .atMost(
                         DomainLimits.SHARDS_PER_COMMAND_MAX,
                         claimRequest.shards().size(),
@@ -143,10 +141,7 @@ public final class HoldHandlers {
             check.id(field + ".shardId", claim.getShardId())
                     .epoch(field + ".epoch", claim.getEpoch())
                     .that(
-                            seenShardIds.add(claim.getShardId()),
-                            field + ".shardId",
-                            "shard " + claim.getShardId() + " is named twice",
-                            "name each once");
+                            seenShardIds.add(claim.getShardId()), () -> Errors.duplicate(field + ".shardId", "shard", claim.getShardId()));
         }
     }
 

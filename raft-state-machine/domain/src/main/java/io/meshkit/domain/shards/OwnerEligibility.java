@@ -1,8 +1,8 @@
 package io.meshkit.domain.shards;
 
-import static io.meshkit.domain.workers.WorkerKind.WORKER;
 import static io.meshkit.domain.peers.PeerKind.PEER;
 import static io.meshkit.domain.rebalance.policy.RebalancePolicyKind.REBALANCE_POLICY;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * namespace.
  *
  * <p>Results are cached, so an instance is valid for one view of the state. Not thread-safe.
+ *
+ * <p>Some texts here become replicated data, and must keep the wording listed in {@code stored-texts.txt}.
  */
 public final class OwnerEligibility {
     private final StoreView view;

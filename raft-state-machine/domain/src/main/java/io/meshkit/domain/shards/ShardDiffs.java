@@ -1,8 +1,6 @@
 package io.meshkit.domain.shards;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.Pages;
 import io.meshkit.domain.query.QueryHandler;
@@ -13,6 +11,7 @@ import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.DiffShardsRequest;
@@ -44,27 +43,18 @@ public final class ShardDiffs {
         StateRow state = StateRows.read(view);
         long from = request.getFromVersion();
         long to = request.getToVersion() == 0 ? state.getRevision() : request.getToVersion();
-        check.that(from >= 0, "fromVersion", "from version is " + from, "a revision ≥ 1, or 0")
-                .that(to >= 0, "toVersion", "to version is " + to, "a revision ≥ 1, or 0")
+        check.that(from >= 0, () -> Errors.negative("fromVersion", from))
+                .that(to >= 0, () -> Errors.negative("toVersion", to))
                 .that(
-                        to <= state.getRevision(),
-                        "toVersion",
-                        "to version " + to + " is newer than the registry's revision " + state.getRevision(),
-                        "0 for the newest")
-                .that(from <= to, "fromVersion", from + " comes after " + to, "from ≤ to");
+                        to <= state.getRevision(), () -> ShardErrors.futureRevision(to, state))
+                .that(from <= to, () -> Errors.reversedRevisions("fromVersion", from, to));
         Predicate<Shard> filter = ShardQueries.filter(filterOf(request), check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
         long oldestRevision = StateRows.oldestWatchableRevision(state);
         if (from > 0 && from + 1 < oldestRevision) {
-            return new QueryResult.Refused(RegistryException.detail(
-                            ErrorCode.COMPACTED,
-                            "the changes after revision " + from + " are no longer all kept",
-                            "list the shards, and ask from that list's revision on")
-                    .setCurrentRevision(state.getRevision())
-                    .setLowWatermarkRevision(oldestRevision)
-                    .build());
+            return new QueryResult.Refused(ShardErrors.changesCompacted(from, state, oldestRevision));
         }
         // The journal rows of the revisions (from, to], in ascending order.
         Range range = new Range(Tables.JOURNAL, RowKeys.journal(from + 1), RowKeys.journal(to + 1), false);

@@ -4,7 +4,6 @@ import static io.meshkit.domain.peers.PeerKind.PEER;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
@@ -174,10 +173,7 @@ public final class ShardHandlers {
     /** Rejects deleting a held shard, which could be recreated and claimed while its holder still works on it. */
     private static Decision<Shard> delete(CommandContext context, DeleteShardRequest request, Shard current) {
         return ShardHolders.isHeld(context.view(), current)
-                ? Decision.refuse(Errors.precondition(
-                        "shard " + SHARD.refOf(current).name() + " is held by "
-                                + current.getHolder().getNodeId(),
-                        "set its status to DISABLED, and delete it when the worker has let go"))
+                ? Decision.refuse(ShardErrors.stillHeld(current))
                 : Decision.remove();
     }
 
@@ -208,30 +204,21 @@ public final class ShardHandlers {
         ErrorDetail error = checkEligible(field, id, peer, context.featureLevel());
         return error == null || context.canRead(PEER.ref(id), peer)
                 ? error
-                : Errors.ofField(
-                        ErrorCode.PRECONDITION_FAILED,
-                        field,
-                        "peer " + id + " cannot take the shard",
-                        "name an ACTIVE peer; somebody who may read peers can tell which are");
+                : ShardErrors.peerNotEligible(field, id);
     }
 
     private static @Nullable ErrorDetail checkEligible(String field, String id, @Nullable Peer peer, int featureLevel) {
         if (peer == null) {
-            return Errors.missingReference(field, "peer", id, "register the peer first");
+            return ShardErrors.peerNotFound(field, id);
         }
         if (peer.getStatus() == PeerStatus.PEER_STATUS_LEFT && featureLevel >= FeatureLevel.OWNERSHIP) {
-            return Errors.precondition(
-                    "peer " + id + " has left", "assign the shard to a peer that is ALIVE, or register this one again");
+            return ShardErrors.peerLeft(id);
         }
         if (peer.getQuarantined()) {
-            return Errors.precondition(
-                    "peer " + id + " is quarantined", "assign the shard to an ACTIVE peer, or unquarantine this one");
+            return ShardErrors.peerQuarantined(id);
         }
         if (peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_ACTIVE) {
-            return Errors.precondition(
-                    "peer " + id + " takes nothing new: it is "
-                            + peer.getAdminState().name().replace("PEER_ADMIN_STATE_", ""),
-                    "assign the shard to an ACTIVE peer, or uncordon or resume this one");
+            return ShardErrors.peerNotActive(peer);
         }
         return null;
     }
@@ -239,6 +226,6 @@ public final class ShardHandlers {
     private static @Nullable ErrorDetail checkPeerExists(CommandContext context, String field, String id) {
         return id.isEmpty() || PEER.exists(context.view(), PEER.ref(id))
                 ? null
-                : Errors.missingReference(field, "peer", id, "register the peer first");
+                : ShardErrors.peerNotFound(field, id);
     }
 }

@@ -1,13 +1,11 @@
 package io.meshkit.domain.shards;
 
-import static io.meshkit.domain.workers.WorkerKind.WORKER;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
+import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeaseRows;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
@@ -21,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * higher epoch than the last, which serves as its fencing token.
  */
 public final class ShardHolders {
-    private static final String TOKEN_FIELD = "options.fencingToken";
 
     private ShardHolders() {}
 
@@ -82,24 +79,10 @@ public final class ShardHolders {
         Shard shard = SHARD.get(view, SHARD.ref(name));
         ShardHolder holder = shard == null ? ShardHolder.getDefaultInstance() : shard.getHolder();
         if (shard == null || holder.getEpoch() != options.getFencingToken()) {
-            return Errors.ofField(
-                    ErrorCode.STALE_FENCING_TOKEN,
-                    TOKEN_FIELD,
-                    shard == null
-                            ? "shard " + name + " does not exist"
-                            : "shard " + name + " is "
-                                    + (holder.getEpoch() == 0
-                                            ? "held by nobody"
-                                            : "held under epoch " + holder.getEpoch())
-                                    + ", not under epoch " + options.getFencingToken(),
-                    "stop working on the shard: it is not yours any more");
+            return ShardErrors.staleEpoch(options, shard);
         }
         return isHeld(view, shard)
                 ? null
-                : Errors.ofField(
-                        ErrorCode.LEASE_EXPIRED,
-                        TOKEN_FIELD,
-                        "the lease under which " + holder.getNodeId() + " held shard " + name + " has ended",
-                        "stop working on the shard, and claim it anew");
+                : ShardErrors.holderLeaseExpired(holder, name);
     }
 }

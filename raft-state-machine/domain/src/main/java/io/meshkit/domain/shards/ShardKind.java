@@ -1,6 +1,5 @@
 package io.meshkit.domain.shards;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
@@ -16,7 +15,6 @@ import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
@@ -230,16 +228,9 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
             return null;
         }
         long shards = NamespaceCounts.shards(context.view(), namespace);
-        // The quota is the namespace's own, or else the default for all namespaces without one; the message says which.
         return shards < quota.getShardsMax()
                 ? null
-                : Errors.of(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "namespace " + namespace + " has " + shards + " shards; its quota"
-                                + (quota.getNamespace().equals(namespace) ? "" : ", that of all without their own,")
-                                + " is " + quota.getShardsMax(),
-                        "delete shards that are no longer needed, or have an administrator raise it: omnirelay mesh quotas"
-                                + " put " + namespace + " --shards-max N");
+                : ShardErrors.quotaReached(namespace, shards, quota);
     }
 
     @Override

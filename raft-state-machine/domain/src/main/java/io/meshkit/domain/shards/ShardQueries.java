@@ -130,8 +130,7 @@ public final class ShardQueries {
 
     /** Appends the namespace to a key prefix, unless the namespace is empty. */
     public static byte[] withNamespace(byte[] prefix, String namespace) {
-        // Offset 1 skips the tag byte, which leaves the encoded namespace.
-        return namespace.isEmpty() ? prefix : Range.concat(prefix, ShardKind.namespacePrefix(namespace), 1);
+        return namespace.isEmpty() ? prefix : Range.concat(prefix, ShardKind.namespacePrefix(namespace), RowKeys.TAG_BYTES);
     }
 
     /** Returns the shard to which a row under one of the {@link #indexPrefixes} refers. */

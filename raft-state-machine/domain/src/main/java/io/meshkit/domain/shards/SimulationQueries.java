@@ -1,6 +1,5 @@
 package io.meshkit.domain.shards;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.placement.Candidate;
 import io.meshkit.domain.placement.PlacementLabels;
@@ -51,10 +50,7 @@ public final class SimulationQueries {
         String strategyId = request.getStrategyId().isEmpty() ? PlacementStrategies.DEFAULT : request.getStrategyId();
         Optional<PlacementStrategy> strategy = PlacementStrategies.find(strategyId);
         check.that(
-                strategy.isPresent(),
-                "strategyId",
-                "unknown strategy: " + Check.quote(strategyId),
-                String.join(", ", PlacementStrategies.ids()));
+                strategy.isPresent(), () -> Errors.unknownValue("strategyId", "strategy", strategyId, PlacementStrategies.ids()));
         List<Candidate> candidates = request.getNodesCount() == 0
                 ? registeredCandidates(view, memory)
                 : requestedCandidates(request.getNodesList(), check);
@@ -62,10 +58,7 @@ public final class SimulationQueries {
             return RecordLookup.invalidRequest(check);
         }
         check.that(
-                !candidates.isEmpty(),
-                "nodes",
-                "there is no active peer",
-                "register one, or name the nodes to simulate with");
+                !candidates.isEmpty(), ShardErrors::noPeersToSimulate);
         // Limit the points on the consistent-hash ring. Nodes in the request are always checked, but registered peers
         // only if the ring strategy is used.
         if (request.getNodesCount() > 0 || strategyId.equals(PlacementStrategies.RING)) {
@@ -73,26 +66,17 @@ public final class SimulationQueries {
                     DomainLimits.SIMULATION_RING_POINTS_MAX,
                     PlacementStrategies.ringPoints(candidates),
                     "nodes",
-                    "points, 64 per unit of weight");
+                    "hash ring points (64 per unit of weight)");
         }
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
         List<SimulatedAssignment> shards = readShards(view, request.getNamespace(), memory);
         if (shards.size() > DomainLimits.SIMULATION_SHARDS_MAX) {
-            return new QueryResult.Refused(Errors.ofField(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "namespace",
-                    "the namespace has more than " + DomainLimits.SIMULATION_SHARDS_MAX + " shards",
-                    "simulate a smaller namespace"));
+            return new QueryResult.Refused(ShardErrors.tooManyShardsToSimulate(request));
         }
         if ((long) shards.size() * candidates.size() > DomainLimits.SIMULATION_PAIRS_MAX) {
-            return new QueryResult.Refused(Errors.ofField(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "nodes",
-                    shards.size() + " shards times " + candidates.size() + " nodes are more than "
-                            + DomainLimits.SIMULATION_PAIRS_MAX,
-                    "name fewer nodes to simulate with"));
+            return new QueryResult.Refused(ShardErrors.simulationTooLarge(shards.size(), candidates.size()));
         }
         return new QueryResult.Answered(
                 new Simulation(strategy.orElseThrow(), candidates, request.getNamespace(), shards)
@@ -112,10 +96,7 @@ public final class SimulationQueries {
                     .text(field + ".region", node.getRegion())
                     .text(field + ".zone", node.getZone())
                     .that(
-                            ids.add(node.getNodeId()),
-                            field + ".nodeId",
-                            "two nodes are called " + Check.quote(node.getNodeId()),
-                            "name each once");
+                            ids.add(node.getNodeId()), () -> Errors.duplicate(field + ".nodeId", "node", node.getNodeId()));
             candidates.add(new Candidate(node.getNodeId(), weight, node.getRegion(), node.getZone()));
         }
         candidates.sort(Comparator.comparing(Candidate::id));

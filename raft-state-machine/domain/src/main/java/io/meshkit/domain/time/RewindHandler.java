@@ -7,6 +7,7 @@ import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Restoration;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RewindLogTimeRequest;
 import io.meshkit.v1.UpkeepResponse;
@@ -33,7 +34,7 @@ public final class RewindHandler extends AbstractCommandHandler<RewindLogTimeReq
 
     @Override
     public void check(RewindLogTimeRequest request, Check check) {
-        check.that(request.getTimeMs() > 0, "timeMs", "the time is " + request.getTimeMs(), "a time after 1970");
+        check.that(request.getTimeMs() > 0, () -> Errors.notPositive("timeMs", request.getTimeMs()));
     }
 
     @Override
@@ -50,6 +51,6 @@ public final class RewindHandler extends AbstractCommandHandler<RewindLogTimeReq
             DeadlineCorrector.correctMetaRows(context, aheadMs);
         }
         // No record changes, so the reply has no etag and reports the current revision.
-        return new Reply.Accepted(UpkeepResponse.newBuilder(), "", context.nextRevision() - 1);
+        return Reply.Accepted.atCurrentRevision(UpkeepResponse.newBuilder(), context);
     }
 }

@@ -8,8 +8,8 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordHandler.Step;
 import io.meshkit.domain.kernel.Reply;
-import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.records.AbstractCommandHandler;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -48,9 +48,9 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
                                 && options.getIfNoneMatch().isEmpty()
                                 && options.getExpectedVersion() == 0,
                         "options.ifMatch",
-                        "a transaction has no record of its own to match",
-                        "set if_match, if_none_match or expected_version in its operations")
-                .that(request.getOperationsCount() > 0, "operations", "there are no operations", "name at least one")
+                        "a precondition cannot be set on the transaction as a whole",
+                        "Set if_match, if_none_match or expected_version on its individual operations.")
+                .that(request.getOperationsCount() > 0, () -> Errors.emptyList("operations"))
                 .atMost(
                         DomainLimits.TRANSACTION_OPERATIONS_MAX,
                         request.getOperationsCount(),
@@ -61,7 +61,7 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
             Message operation = withTransactionOptions(options, request.getOperations(i));
             if (operation == null) {
                 check.fail(withOperationIndex(
-                        i, Errors.invalid("", "it is empty or unknown", "name a mutation of one record")));
+                        i, Errors.invalid("", "the operation is empty or of an unknown type", "Specify a mutation of one record.")));
                 return;
             }
             Check operationCheck = new Check().options(Requests.options(operation));
@@ -118,8 +118,7 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
                 return rejectAt(context, request, i, tooLarge(context.limits().transactionBytesMax()));
             }
         }
-        // A transaction has no etag. The last argument is the current revision, which is reported if nothing changed.
-        return new Reply.Accepted(response, "", context.nextRevision() - 1);
+        return Reply.Accepted.atCurrentRevision(response, context);
     }
 
     /**
@@ -147,7 +146,7 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
     private static Message operation(TransactRequest request, int index) {
         Message operation = withTransactionOptions(request.getOptions(), request.getOperations(index));
         if (operation == null) {
-            throw new IllegalStateException("an unchecked operation reached the transaction");
+            throw new IllegalStateException("the transaction has an empty operation, but passed validation");
         }
         return operation;
     }
@@ -217,8 +216,8 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
     private static ErrorDetail tooLarge(long bytesMax) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the records before and after take more than " + bytesMax + " bytes",
-                "split the transaction");
+                "the transaction's old and new records exceed the limit of " + bytesMax + " bytes",
+                "Split the transaction.");
     }
 
     private static ErrorDetail withOperationFieldPath(int index, ErrorDetail error) {

@@ -13,6 +13,7 @@ import io.meshkit.domain.time.DeadlineCorrector;
 import io.meshkit.domain.time.RewindHandler;
 import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ChargeRecordsRequest;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
@@ -88,9 +89,9 @@ public final class UpkeepHandlers {
         check.that(
                         request.getKey().size() == PositionTokens.KEY_BYTES,
                         "key",
-                        "the key has " + request.getKey().size() + " bytes",
-                        PositionTokens.KEY_BYTES + " random bytes")
-                .required("clusterId", request.getClusterId(), "the quorum's id");
+                        "the quorum's signing key has the wrong length",
+                        "Specify " + PositionTokens.KEY_BYTES + " random bytes.")
+                .required("clusterId", request.getClusterId(), "Specify the quorum's id.");
     }
 
     /**
@@ -104,18 +105,15 @@ public final class UpkeepHandlers {
 
     private static void check(CompactJournalRequest request, Check check) {
         check.that(
-                request.getKeepFromRevision() > 0,
-                "keepFromRevision",
-                "keep from revision is " + request.getKeepFromRevision(),
-                "a revision ≥ 1");
+                request.getKeepFromRevision() > 0, () -> Errors.notPositive("keepFromRevision", request.getKeepFromRevision()));
     }
 
     private static void check(RaiseFeatureLevelRequest request, Check check) {
-        check.that(request.getLevel() > 0, "level", "the level is " + request.getLevel(), "a feature level ≥ 1");
+        check.that(request.getLevel() > 0, () -> Errors.notPositive("level", request.getLevel()));
     }
 
     private static void check(SetPeerLimitRequest request, Check check) {
-        check.that(request.getPeersMax() > 0, "peersMax", "the limit is " + request.getPeersMax(), "a number ≥ 1");
+        check.that(request.getPeersMax() > 0, () -> Errors.notPositive("peersMax", request.getPeersMax()));
     }
 
     private static void raiseFeatureLevel(CommandContext context, RaiseFeatureLevelRequest request) {

@@ -4,6 +4,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.SetStorageLimitsRequest;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ public record StorageLimits(long recordBytesMax, long journalBytesPerHour) {
     }
 
     private static void checkLimit(String field, long bytes, Check check) {
-        check.that(bytes > 0 && bytes <= BYTES_MAX, field, "the limit is " + bytes, "specify 1 to " + BYTES_MAX);
+        check.that(bytes > 0 && bytes <= BYTES_MAX, () -> Errors.outOfRange(field, bytes, 1, BYTES_MAX));
     }
 
     public static void set(CommandContext context, SetStorageLimitsRequest request) {

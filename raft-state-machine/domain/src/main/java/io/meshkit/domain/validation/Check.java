@@ -3,7 +3,6 @@ package io.meshkit.domain.validation;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.ProtocolMessageEnum;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
@@ -32,8 +31,7 @@ public final class Check {
     private static final Pattern ADDRESS =
             Pattern.compile("(?:\\[[0-9A-Fa-f:.]{2,45}]|[A-Za-z0-9._-]{1,253}):([0-9]{1,5})");
     private static final int PORT_MAX = 65_535;
-    private static final String ID_HINT = "1–128 of A–Z a–z 0–9 . _ -, starting with a letter or digit";
-    private static final String LABEL_KEY_RESERVED = ",=!()";
+    static final String LABEL_KEY_RESERVED = ",=!()";
 
     private @Nullable ErrorDetail error;
 
@@ -54,14 +52,6 @@ public final class Check {
     }
 
     /** Records the error, unless there is one already. */
-    public Check fail(ErrorCode code, String field, String message, String hint) {
-        if (error == null) {
-            error = Errors.ofField(code, field, message, hint);
-        }
-        return this;
-    }
-
-    /** Records an error of another check, unless there is one already. */
     public Check fail(ErrorDetail finding) {
         if (error == null) {
             error = finding;
@@ -71,33 +61,29 @@ public final class Check {
 
     /** Fails with INVALID_REQUEST unless the condition holds. */
     public Check that(boolean condition, String field, String message, String hint) {
-        return condition ? this : fail(ErrorCode.INVALID_REQUEST, field, message, hint);
+        return condition ? this : fail(Errors.invalid(field, message, hint));
     }
 
-    /** Builds the message only on failure, for checks that nearly every command runs. */
-    public Check that(boolean condition, String field, Supplier<String> message, String hint) {
-        return condition ? this : fail(ErrorCode.INVALID_REQUEST, field, message.get(), hint);
+    /** Fails unless the condition holds. The error is built only if it is the first one. */
+    public Check that(boolean condition, Supplier<ErrorDetail> failure) {
+        return condition || !isClean() ? this : fail(failure.get());
     }
 
     /** Fails with LIMIT_EXCEEDED if the value is greater. */
     public Check atMost(long max, long value, String field, String unit) {
         return value <= max
                 ? this
-                : fail(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        field,
-                        field + " has " + value + " " + unit + ", at most " + max + " are allowed",
-                        "send less");
+                : fail(Errors.tooLarge(field, value, unit, max));
     }
 
     /** Checks a required record id. */
     public Check id(String field, String value) {
         if (value.isEmpty()) {
-            return fail(ErrorCode.INVALID_REQUEST, field, field + " is missing", ID_HINT);
+            return fail(Errors.missing(field, Errors.ID_HINT));
         }
         return isId(value)
                 ? this
-                : fail(ErrorCode.INVALID_REQUEST, field, field + " is not an id: " + quote(value), ID_HINT);
+                : fail(Errors.invalidId(field, value));
     }
 
     /** Checks a record id that may be empty. */
@@ -107,7 +93,7 @@ public final class Check {
 
     /** Checks that the text is not blank. */
     public Check required(String field, String value, String hint) {
-        return that(!value.isBlank(), field, () -> field + " is missing", hint);
+        return that(!value.isBlank(), () -> Errors.missing(field, hint));
     }
 
     /** Checks a short, printable text, such as a role or a region. */
@@ -116,7 +102,7 @@ public final class Check {
     }
 
     public Check text(String field, String value, int bytesMax) {
-        that(!hasControl(value), field, () -> field + " holds a control character", "use printable text");
+        that(!hasControl(value), () -> Errors.controlCharacter(field));
         return bytesAtMost(bytesMax, value, field, "bytes");
     }
 
@@ -125,7 +111,7 @@ public final class Check {
         atMost(DomainLimits.LIST_MAX, values.size(), field, "elements");
         for (int i = 0; i < values.size() && isClean(); i++) {
             String element = field + "[" + i + "]";
-            required(element, values.get(i), "leave it out instead");
+            required(element, values.get(i), "Remove the blank entry from the list.");
             text(element, values.get(i));
         }
         return this;
@@ -152,15 +138,12 @@ public final class Check {
     /** Checks that the transport is one of {@code transports}, and that the address is {@code host:port}. */
     public Check endpoint(String field, List<String> transports, String transport, String address) {
         that(
-                transports.contains(transport),
-                field + ".transport",
-                "unknown transport: " + quote(transport),
-                String.join(", ", transports.subList(0, transports.size() - 1)) + " or " + transports.getLast());
+                transports.contains(transport), () -> Errors.unknownValue(field + ".transport", "transport", transport, transports));
         var matcher = ADDRESS.matcher(address);
         boolean valid = matcher.matches()
                 && Integer.parseInt(matcher.group(1)) >= 1
                 && Integer.parseInt(matcher.group(1)) <= PORT_MAX;
-        return that(valid, field + ".address", "not host:port: " + quote(address), "for example peer-1.example:8443");
+        return that(valid, () -> Errors.invalidAddress(field, address));
     }
 
     /** Checks for a finite number within [min, max]. */
@@ -168,8 +151,7 @@ public final class Check {
         if (Double.isFinite(value) && value >= min && value <= max) {
             return this;
         }
-        String range = max == Double.MAX_VALUE ? "≥ " + min : min + "–" + max;
-        return fail(ErrorCode.INVALID_REQUEST, field, field + " is " + value, "a finite number, " + range);
+        return fail(Errors.numberOutOfRange(field, value, min, max));
     }
 
     /** Checks for a non-negative duration within protobuf's range of 10,000 years. */
@@ -178,37 +160,31 @@ public final class Check {
                 && value.getSeconds() <= 315_576_000_000L
                 && value.getNanos() >= 0
                 && value.getNanos() < 1_000_000_000;
-        return that(valid, field, field + " is not a duration ≥ 0", "for example 5s");
+        return that(valid, () -> Errors.invalidDuration(field));
     }
 
     /** Checks for a duration between the two limits, both inclusive. */
     public Check duration(String field, Duration value, long minMs, long maxMs) {
         duration(field, value);
         long ms = Times.ms(value);
-        return that(ms >= minMs && ms <= maxMs, field, field + " is " + ms + " ms", minMs + "–" + maxMs + " ms");
+        return that(ms >= minMs && ms <= maxMs, () -> Errors.durationOutOfRange(field, ms, minMs, maxMs));
     }
 
     /** Checks the size of a secret's SHA-256 hash; secrets are hashed before they enter the log. */
     public Check secretSha256(ByteString hash) {
         return that(
-                hash.size() == SHA256_BYTES,
-                "secretSha256",
-                "the secret's hash has " + hash.size() + " bytes",
-                "the node that receives the request makes it");
+                hash.size() == SHA256_BYTES, () -> Errors.invalidGeneratedHash("secretSha256", hash));
     }
 
     /** Checks for an enum value that this version knows, other than the unspecified one. */
     public Check known(String field, ProtocolMessageEnum value) {
         return that(
-                isKnown(value) && value.getNumber() != 0,
-                field,
-                () -> field + " is missing or unknown",
-                "name a value");
+                isKnown(value) && value.getNumber() != 0, () -> Errors.missingEnumValue(field, value));
     }
 
     /** Checks for an enum value that this version knows, or the unspecified one. */
     public Check knownOrUnset(String field, ProtocolMessageEnum value) {
-        return that(isKnown(value), field, () -> field + " is unknown", "name a known value or leave it out");
+        return that(isKnown(value), () -> Errors.unknownEnumValue(field, value));
     }
 
     /** Checks the labels and annotations, the only parts of a record's metadata that a request sets. */
@@ -240,11 +216,7 @@ public final class Check {
     /** Checks a label or annotation key, which must not contain the operators of label selectors. */
     public Check labelKey(String field, String key) {
         if (!isLabelKey(key)) {
-            fail(
-                    ErrorCode.INVALID_REQUEST,
-                    field,
-                    "not a key: " + quote(key),
-                    "not empty, without blanks and any of " + LABEL_KEY_RESERVED);
+            fail(Errors.invalidLabelKey(field, key));
         }
         return isWithin(DomainLimits.LABEL_BYTES_MAX, key)
                 ? this
@@ -254,34 +226,19 @@ public final class Check {
     /** Checks the options that every mutation has. */
     public Check options(MutationOptions options) {
         that(
-                options.getRequestId().isEmpty() || isRequestId(options.getRequestId()),
-                "options.requestId",
-                () -> "not a request id: " + quote(options.getRequestId()),
-                "1–128 of A–Z a–z 0–9 . _ : -");
+                options.getRequestId().isEmpty() || isRequestId(options.getRequestId()), () -> Errors.invalidRequestId(options));
         bytesAtMost(DomainLimits.REASON_BYTES_MAX, options.getReason(), "options.reason", "bytes");
         text("options.changeTicket", options.getChangeTicket(), DomainLimits.CHANGE_TICKET_BYTES_MAX);
         that(
-                isCondition(options.getIfMatch()),
-                "options.ifMatch",
-                () -> "not an etag: " + quote(options.getIfMatch()),
-                "the record's etag with its quotes, for example \"42\", or *");
+                isCondition(options.getIfMatch()), () -> Errors.invalidIfMatch(options));
         that(
-                isCondition(options.getIfNoneMatch()),
-                "options.ifNoneMatch",
-                () -> "not an etag: " + quote(options.getIfNoneMatch()),
-                "* to create only, or an etag with its quotes");
+                isCondition(options.getIfNoneMatch()), () -> Errors.invalidIfNoneMatch(options));
         checkFencing(options);
         optionalId("options.approvalId", options.getApprovalId());
         that(
-                !options.getRequestApproval() || options.getApprovalId().isEmpty(),
-                "options.requestApproval",
-                "an approval is asked for and named at once",
-                "ask for it first; with the approval, leave requestApproval out");
+                !options.getRequestApproval() || options.getApprovalId().isEmpty(), Errors::approvalRequestedAndUsed);
         return that(
-                options.getExpectedVersion() >= 0,
-                "options.expectedVersion",
-                () -> "expected version is " + options.getExpectedVersion(),
-                "a version ≥ 1, or 0 for none");
+                options.getExpectedVersion() >= 0, () -> Errors.negative("options.expectedVersion", options.getExpectedVersion()));
     }
 
     /**
@@ -292,40 +249,29 @@ public final class Check {
         String shard = options.getFencingShard();
         int slash = shard.indexOf('/');
         that(
-                shard.isEmpty() || (slash > 0 && isId(shard.substring(0, slash)) && isId(shard.substring(slash + 1))),
-                "options.fencingShard",
-                () -> "not a shard: " + quote(shard),
-                "namespace/shardId");
+                shard.isEmpty() || (slash > 0 && isId(shard.substring(0, slash)) && isId(shard.substring(slash + 1))), () -> Errors.invalidFencingShard(shard));
         that(
-                shard.isEmpty() || options.getFencingScope().isEmpty(),
-                "options.fencingShard",
-                "both a scope and a shard are named for the fencing token",
-                "name the one that it belongs to");
+                shard.isEmpty() || options.getFencingScope().isEmpty(), Errors::twoFencingSources);
         that(
                 options.getFencingToken() >= 0
-                        && (options.getFencingScope().isEmpty() && shard.isEmpty()) == (options.getFencingToken() == 0),
-                "options.fencingToken",
-                () -> "fencing token " + options.getFencingToken() + " with "
-                        + (shard.isEmpty() ? "scope " + quote(options.getFencingScope()) : "shard " + quote(shard)),
-                "give both the scope and the token, ≥ 1, that its campaign answered, or the shard and the epoch under"
-                        + " which it is held, or neither");
+                        && (options.getFencingScope().isEmpty() && shard.isEmpty()) == (options.getFencingToken() == 0), () -> Errors.invalidFencingToken(options, shard));
     }
 
     public Check principal(String principal) {
-        required("principal", principal, "authenticate first");
+        required("principal", principal, "Authenticate first.");
         return text("principal", principal, DomainLimits.PRINCIPAL_BYTES_MAX);
     }
 
     public Check requireTicket(MutationOptions options) {
-        return required("options.changeTicket", options.getChangeTicket(), "name the change ticket");
+        return required("options.changeTicket", options.getChangeTicket(), "Specify a change ticket.");
     }
 
     public Check requireReason(MutationOptions options) {
-        return required("options.reason", options.getReason(), "say why");
+        return required("options.reason", options.getReason(), "Specify a reason for the change.");
     }
 
     public Check epoch(String field, long epoch) {
-        return that(epoch >= 0, field, () -> field + " is " + epoch, "an epoch ≥ 1, or 0 for none");
+        return that(epoch >= 0, () -> Errors.negative(field, epoch));
     }
 
     /** Checks a lease's time to live, truncated to whole milliseconds. */
@@ -333,15 +279,12 @@ public final class Check {
         duration(field, value);
         long ms = value.getSeconds() * 1000 + value.getNanos() / 1_000_000;
         return that(
-                !isClean() || (ms >= DomainLimits.LEASE_TTL_MS_MIN && ms <= DomainLimits.LEASE_TTL_MS_MAX),
-                field,
-                field + " is " + ms + " ms",
-                DomainLimits.LEASE_TTL_MS_MIN + "–" + DomainLimits.LEASE_TTL_MS_MAX + " ms");
+                !isClean() || (ms >= DomainLimits.LEASE_TTL_MS_MIN && ms <= DomainLimits.LEASE_TTL_MS_MAX), () -> Errors.durationOutOfRange(field, ms, DomainLimits.LEASE_TTL_MS_MIN, DomainLimits.LEASE_TTL_MS_MAX));
     }
 
     /** Checks a lease id that may be 0. */
     public Check lease(String field, long id) {
-        return that(id >= 0, field, field + " is " + id, "a lease id ≥ 1, or 0 for none");
+        return that(id >= 0, () -> Errors.negative(field, id));
     }
 
     private static boolean isKnown(ProtocolMessageEnum value) {

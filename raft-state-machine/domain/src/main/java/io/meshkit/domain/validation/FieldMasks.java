@@ -15,16 +15,10 @@ public final class FieldMasks {
     /** Checks that the mask is not empty and has only allowed paths. {@code record} names the kind in errors. */
     public static void check(Check check, String record, FieldMask mask, List<String> allowedPaths) {
         check.that(
-                mask.getPathsCount() > 0,
-                "updateMask",
-                "the update mask is empty",
-                "name the fields of " + record + " to change: " + String.join(", ", allowedPaths));
+                mask.getPathsCount() > 0, () -> Errors.emptyUpdateMask(record, allowedPaths));
         for (String path : mask.getPathsList()) {
             check.that(
-                    allowedPaths.contains(path),
-                    "updateMask",
-                    Check.quote(path) + " of " + record + " cannot be updated",
-                    "allowed are " + String.join(", ", allowedPaths));
+                    allowedPaths.contains(path), () -> Errors.fieldNotUpdatable(path, record, allowedPaths));
         }
     }
 
@@ -38,7 +32,7 @@ public final class FieldMasks {
     private static void copy(List<String> path, Message source, Message.Builder target) {
         FieldDescriptor field = source.getDescriptorForType().findFieldByName(path.getFirst());
         if (field == null) {
-            throw new IllegalStateException("an unchecked mask path: " + path);
+            throw new IllegalStateException("unknown field in the update mask: " + path);
         }
         if (path.size() > 1) {
             copy(path.subList(1, path.size()), (Message) source.getField(field), target.getFieldBuilder(field));

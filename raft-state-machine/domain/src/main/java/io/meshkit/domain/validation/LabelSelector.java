@@ -18,8 +18,6 @@ public final class LabelSelector {
     /** Matches everything. */
     public static final LabelSelector ALL = new LabelSelector(List.of());
 
-    private static final String HINT =
-            "key=value, key!=value, key, !key, key in (a,b), key notin (a,b); joined by commas";
 
     private final List<Term> terms;
 
@@ -110,12 +108,12 @@ public final class LabelSelector {
                 ? new String[0]
                 : text.substring(0, parenIndex).strip().split("\\s+", -1);
         boolean isSet = words.length == 2 && (words[1].equals("in") || words[1].equals("notin"));
-        check.that(isSet, field, "not a requirement: " + Check.quote(text), HINT);
+        check.that(isSet, () -> Errors.invalidSelectorTerm(field, text));
         if (!isSet) {
             return new Term("", new TreeSet<>(), true);
         }
         String list = text.substring(parenIndex + 1, text.length() - 1);
-        check.that(!list.isBlank(), field, "no values in " + Check.quote(text), HINT);
+        check.that(!list.isBlank(), () -> Errors.selectorTermWithoutValues(field, text));
         TreeSet<String> values = new TreeSet<>();
         for (String value : list.split(",", -1)) {
             values.add(parseValue(field, text, value, check));
@@ -126,14 +124,14 @@ public final class LabelSelector {
     private static String parseKey(String field, String term, String text, Check check) {
         String key = text.strip();
         Check keyCheck = new Check().labelKey(field, key);
-        check.that(keyCheck.isClean(), field, "not a requirement: " + Check.quote(term), HINT);
+        check.that(keyCheck.isClean(), () -> Errors.invalidSelectorTerm(field, term));
         return key;
     }
 
     private static String parseValue(String field, String term, String text, Check check) {
         String value = text.strip();
         boolean hasNoParentheses = value.indexOf('(') < 0 && value.indexOf(')') < 0;
-        check.that(hasNoParentheses, field, "not a requirement: " + Check.quote(term), HINT);
+        check.that(hasNoParentheses, () -> Errors.invalidSelectorTerm(field, term));
         return value;
     }
 

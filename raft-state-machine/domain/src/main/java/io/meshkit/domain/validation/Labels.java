@@ -23,10 +23,7 @@ public final class Labels {
         for (String key : keysToRemove) {
             check.labelKey(removeField, key)
                     .that(
-                            !labelsToSet.containsKey(key),
-                            removeField,
-                            "label " + Check.quote(key) + " is both set and removed",
-                            "do one of the two");
+                            !labelsToSet.containsKey(key), () -> Errors.labelSetAndRemoved(removeField, key));
         }
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +26,7 @@ public final class MergePaths {
             check.that(
                     path.isEmpty()
                             || (allowedFields.stream().anyMatch(field -> path.startsWith(field + "."))
-                                    && exists(record, path)),
-                    "mergePaths",
-                    Check.quote(path) + " of " + record.getName().toLowerCase(Locale.ROOT) + " cannot be merged",
-                    "allowed is what is within " + String.join(", ", allowedFields));
+                                    && exists(record, path)), () -> Errors.pathNotMergeable(path, record, allowedFields));
         }
     }
 
@@ -55,7 +51,7 @@ public final class MergePaths {
     private static void copy(String path, Message source, Message.Builder target) {
         FieldDescriptor field = source.getDescriptorForType().findFieldByName(firstSegment(path));
         if (field == null) {
-            throw new IllegalStateException("an unchecked merge path: " + path);
+            throw new IllegalStateException("unknown field in the merge path: " + path);
         }
         String rest = afterFirstSegment(path);
         if (rest == null) {

@@ -5,6 +5,7 @@ import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.query.Range;
+import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
@@ -94,9 +95,9 @@ public final class InitialState {
             TreeSet<byte[]> keys = new TreeSet<>(Keys::compare);
             for (byte[] prefix : indexRanges.prefixes()) {
                 // An index key is the prefix followed by the record's key without its one-byte kind tag.
-                Range range = Range.prefix(Tables.INDEX, Range.concat(prefix, indexRanges.recordPrefix(), 1));
+                Range range = Range.prefix(Tables.INDEX, Range.concat(prefix, indexRanges.recordPrefix(), RowKeys.TAG_BYTES));
                 try (Cursor cursor =
-                        (afterKey.length == 0 ? range : range.after(Range.concat(prefix, afterKey, 1))).scan(view)) {
+                        (afterKey.length == 0 ? range : range.after(Range.concat(prefix, afterKey, RowKeys.TAG_BYTES))).scan(view)) {
                     // Read one key more than a piece can hold, to detect that another piece follows.
                     for (int i = 0; i <= PIECE_ROWS && cursor.next(); i++) {
                         keys.add(Range.concat(tag, cursor.key(), prefix.length));

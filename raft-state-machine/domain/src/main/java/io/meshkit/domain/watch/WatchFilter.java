@@ -13,6 +13,7 @@ import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.shards.ShardQueries;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ListClustersRequest;
@@ -110,8 +111,8 @@ public final class WatchFilter {
                                 shards.getShardId().isEmpty()
                                         || !shards.getNamespace().isEmpty(),
                                 "shardId",
-                                "a shard id without a namespace",
-                                "name the namespace too");
+                                "watching a shard by id requires a namespace",
+                                "Specify the namespace too.");
                 String name = shards.getShardId().isEmpty() ? "" : shards.getNamespace() + "/" + shards.getShardId();
                 var listFilter = shardFilter(shards, check);
                 Predicate<RegistryRecord> record = candidate -> listFilter.test(candidate.getShard());
@@ -176,8 +177,8 @@ public final class WatchFilter {
         check.that(
                 remainingFields.getAllFields().isEmpty(),
                 "replicated",
-                "it comes with another filter",
-                "leave the others out");
+                "a watch of replicated records cannot have other filters",
+                "Omit the other filters.");
         ReplicatedScope.check("replicated", request.getReplicated(), check);
         List<String> kinds = RecordKinds.ALL.stream()
                 .filter(ReplicatedScope::canBeReplicated)
@@ -197,16 +198,13 @@ public final class WatchFilter {
                         "kinds",
                         request.getKindsCount(),
                         i -> check.that(
-                                RecordKinds.names().contains(request.getKinds(i)),
-                                "kinds",
-                                "unknown kind " + Check.quote(request.getKinds(i)),
-                                String.join(", ", RecordKinds.names())))
+                                RecordKinds.names().contains(request.getKinds(i)), () -> Errors.unknownValue("kinds", "kind", request.getKinds(i), RecordKinds.names())))
                 .text("name", request.getName(), 2 * DomainLimits.ID_MAX + 1)
                 .that(
                         request.getName().isEmpty() || request.getKindsCount() == 1,
                         "name",
-                        "a name without exactly one kind",
-                        "name the kind too")
+                        "watching a record by name requires exactly one kind",
+                        "Specify the kind of the record.")
                 .optionalId("namespace", request.getNamespace());
         String search = Filters.parseSearch(request.getSearch(), check);
         LabelSelector selector = LabelSelector.parse("labelSelector", request.getLabelSelector(), check);

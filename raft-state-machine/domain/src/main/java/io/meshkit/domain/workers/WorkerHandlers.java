@@ -107,14 +107,11 @@ public final class WorkerHandlers {
                     "worker",
                     WORKER.refOf(current).name(),
                     current.getMeta().getModRevision(),
-                    "another process of the node has it with lease "
-                            + current.getLease().getId() + ": try again when that has ended, within "
-                            + Times.ms(current.getLease().getTtl()) + " ms if it is gone, or give each process its own"
-                            + " node id"));
+                    "Another process is registered under this node id, with lease " + current.getLease().getId() + ". If it has stopped, retry after its lease expires in at most " + Times.ms(current.getLease().getTtl()) + " ms. Otherwise, give each process its own node id."));
         }
         if (!PeerKind.PEER.exists(context.view(), PeerKind.PEER.ref(requestedWorker.getNodeId()))) {
             return Decision.refuse(Errors.missingReference(
-                    "worker.nodeId", "peer", requestedWorker.getNodeId(), "register the peer first"));
+                    "worker.nodeId", "peer", requestedWorker.getNodeId(), "Register the peer first."));
         }
         // No lease is granted if the lease limit is reached, or while new leases are paused for this namespace.
         ErrorDetail leaseError =

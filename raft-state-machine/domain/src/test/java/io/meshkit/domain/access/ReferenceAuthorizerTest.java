@@ -1,5 +1,4 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
 import static io.meshkit.domain.Registry.ROOT;
 import static io.meshkit.domain.TransactHandlerTest.transact;
@@ -11,9 +10,10 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.CommandHandlers;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Requests;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.Binding;
@@ -290,7 +290,7 @@ class ReferenceAuthorizerTest {
                             options.setRequestId("f").setFencingScope("theirs").setFencingToken(99));
 
             Teams.must(registry, TEAM, assign);
-            assertThat(registry.mutate(ROOT, fenced).error().getMessage()).contains("is 2, not 99");
+            assertThat(registry.mutate(ROOT, fenced).error().getMessage()).contains("token 99 is not valid", "current token is 2");
             for (int attempt = 0; attempt < 2; attempt++) {
                 Registry.Answer answer = registry.mutate(TEAM, fenced);
                 assertThat(answer.code()).isEqualTo(ErrorCode.STALE_FENCING_TOKEN);

@@ -98,7 +98,7 @@ class StrictAccessTest {
         assertThat(code(operator, Make.patch("app", "{\"a\": 1}"))).isNull();
 
         assertThat(error(operator, Make.patch(POLICY, "{\"a\": 1}")).getMessage())
-                .isEqualTo("op may not use PatchConfig on config transport-policy: the registry itself obeys it");
+                .isEqualTo("op may not use PatchConfig on config transport-policy, which configures the registry itself");
         assertThat(code(ROOT, Make.patch(POLICY, "{\"a\": 1}"))).isNull();
         for (Message change : List.of(
                 Make.patch(POLICY, "{\"a\": 2}"),
@@ -236,7 +236,7 @@ class StrictAccessTest {
 
         assertThat(code(colleague, approve)).isNull();
         assertThat(error(asking, cordon).getMessage())
-                .isEqualTo("policy p asks for the approval of somebody else of sre, and " + id + " has 0 of 1");
+                .isEqualTo("policy p requires the approval of another user from sre, and " + id + " has 0 of 1 approvals");
         assertThat(code(sre, approve)).isNull();
         assertThat(code(asking, cordon)).isNull();
     }
@@ -297,11 +297,11 @@ class StrictAccessTest {
         bind("ann");
         assertThat(error(ROOT, revoke(certificate)).getMessage())
                 .isEqualTo("without binding " + certificate
-                        + " nobody has a credential by which to administer the registry");
+                        + ", no administrator would have a valid credential");
 
         registry.mutate(ROOT, token("t-5s", "ann", 5_000));
         assertThat(error(ROOT, revoke(certificate)).getMessage())
-                .contains("nobody can administer the registry after 20");
+                .contains("no administrator would have a valid credential after 20");
         assertThat(code(
                         ROOT,
                         GrantAccessRequest.newBuilder()
@@ -400,9 +400,9 @@ class StrictAccessTest {
         Binding.Builder both =
                 role("mesh.read").setPrincipal("x").addClusters("eu").addNamespaces("pay");
 
-        assertThat(grant(ended).error().getMessage()).contains("would have ended at 2023-11-14T22:13:20Z already");
-        assertThat(grant(unknown).error().getHint()).startsWith("did you mean eu?");
-        assertThat(grant(both).error().getMessage()).startsWith("no record has two of these");
+        assertThat(grant(ended).error().getMessage()).contains("2023-11-14T22:13:20Z is in the past");
+        assertThat(grant(unknown).error().getHint()).startsWith("Did you mean eu?");
+        assertThat(grant(both).error().getMessage()).startsWith("the binding would match no record, because it combines limits");
 
         for (Binding.Builder binding : List.of(ended, unknown, both)) {
             GrantAccessRequest forced = GrantAccessRequest.newBuilder()

@@ -92,8 +92,8 @@ class FirstCertificateTest {
         refused(
                 renew(SHOWN, null),
                 ErrorCode.FORBIDDEN,
-                "did not come with a certificate that the registry has issued");
-        refused(renew("7" + "1".repeat(30), first()), ErrorCode.FORBIDDEN, "did not come with a certificate");
+                "did not authenticate with a certificate that the registry has issued");
+        refused(renew("7" + "1".repeat(30), first()), ErrorCode.FORBIDDEN, "did not authenticate with a certificate");
     }
 
     @Test
@@ -103,7 +103,7 @@ class FirstCertificateTest {
                 .setMember(MemberIdentity.newBuilder().setNode("node-2").addHosts("10.0.0.1"))
                 .build();
 
-        refused(renew(SHOWN, other), ErrorCode.FORBIDDEN, "did not come with a certificate");
+        refused(renew(SHOWN, other), ErrorCode.FORBIDDEN, "did not authenticate with a certificate");
     }
 
     @Test

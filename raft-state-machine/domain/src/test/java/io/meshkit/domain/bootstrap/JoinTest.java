@@ -168,7 +168,7 @@ class JoinTest {
 
         refused(join("expired-2", asking(GW1)), ErrorCode.UNAUTHENTICATED, "has expired");
         refused(join("revoked", asking(GW1)), ErrorCode.UNAUTHENTICATED, "was revoked");
-        refused(join("none", asking(GW1)), ErrorCode.UNAUTHENTICATED, "is not known");
+        refused(join("none", asking(GW1)), ErrorCode.UNAUTHENTICATED, "does not exist");
     }
 
     @Test
@@ -197,7 +197,7 @@ class JoinTest {
         issued(issue("one").setSpiffeId(GW1));
         join("many", asking(GW1));
 
-        refused(join("many", asking(GW1)), ErrorCode.ALREADY_EXISTS, "still good");
+        refused(join("many", asking(GW1)), ErrorCode.ALREADY_EXISTS, "already has a valid certificate");
         assertThat(join("one", asking(GW1)).isRejected()).isFalse();
     }
 
@@ -229,7 +229,7 @@ class JoinTest {
         refused(
                 join("j-1", asking(GW1).setLifetime(Times.duration(120_001))),
                 ErrorCode.LIMIT_EXCEEDED,
-                "the join token allows 120000");
+                "the join token allows at most 120000");
         refused(join("j-1", asking(GW1).setLifetime(Times.duration(59_999))), ErrorCode.INVALID_REQUEST, "lifetime");
         WorkloadCertificate made =
                 join("j-1", asking(GW1).setLifetime(Times.duration(60_000))).record("certificate");
@@ -263,7 +263,7 @@ class JoinTest {
         for (int i = 0; i < DomainLimits.CERTIFICATES_PER_IDENTITY_MAX; i++) {
             assertThat(join("j-1", asking("")).isRejected()).isFalse();
         }
-        refused(join("j-1", asking("")), ErrorCode.LIMIT_EXCEEDED, "good certificates");
+        refused(join("j-1", asking("")), ErrorCode.LIMIT_EXCEEDED, "valid certificates");
 
         registry.nowMs += DomainLimits.CERTIFICATE_LIFETIME_MS_DEFAULT;
         assertThat(join("j-1", asking("")).isRejected()).isFalse();

@@ -147,7 +147,7 @@ class MemberJoinTest {
     void join_asAWorkload_withAMembersToken_isRefusedAndUsesNothing(String spiffeId) {
         issued(issue("j-1"));
 
-        refused(join("j-1", spiffeId), ErrorCode.FORBIDDEN, "is for a member of the quorum, node-4");
+        refused(join("j-1", spiffeId), ErrorCode.FORBIDDEN, "is for the quorum member node-4");
         assertThat(join("j-1", NODE4).error()).isNull();
     }
 
@@ -183,7 +183,7 @@ class MemberJoinTest {
         issued(issue("j-1"));
         note("node-4", state);
 
-        String words = state == State.MEMBER ? "is a member of the quorum already" : "was removed";
+        String words = state == State.MEMBER ? "is already a member of the quorum" : "was removed";
         refused(issued(issue("j-2")), ErrorCode.ALREADY_EXISTS, words);
         refused(join("j-1", NODE4), ErrorCode.ALREADY_EXISTS, words);
     }
@@ -194,7 +194,7 @@ class MemberJoinTest {
         issued(issue("j-2"));
         join("j-1", NODE4);
 
-        refused(join("j-2", NODE4), ErrorCode.ALREADY_EXISTS, "still good");
+        refused(join("j-2", NODE4), ErrorCode.ALREADY_EXISTS, "already has a valid certificate");
         registry.mutate(
                 ROOT, RevokeCertificatesRequest.newBuilder().setSpiffeId(NODE4).build());
         assertThat(join("j-2", NODE4).error()).isNull();
@@ -262,7 +262,7 @@ class MemberJoinTest {
         IssueJoinTokenRequest.Builder request = issue("j-1");
         request.getMemberBuilder().clearHosts().addHosts(host);
 
-        refused(issued(request), ErrorCode.INVALID_REQUEST, "not a host");
+        refused(issued(request), ErrorCode.INVALID_REQUEST, "invalid host");
     }
 
     @ParameterizedTest
@@ -278,23 +278,23 @@ class MemberJoinTest {
     @Test
     void issue_whatNoMemberIs_isRefused() {
         refused(issued(issue("j-1").setUsesMax(2)), ErrorCode.INVALID_REQUEST, "can be used once");
-        refused(issued(issue("j-1").setRole("gateway")), ErrorCode.INVALID_REQUEST, "no role of its own");
+        refused(issued(issue("j-1").setRole("gateway")), ErrorCode.INVALID_REQUEST, "cannot have the role");
         refused(
                 issued(issue("j-1").setSpiffeId("spiffe://mesh/node/node-5")),
                 ErrorCode.INVALID_REQUEST,
-                "not that of the member");
+                "does not match the member");
         refused(
                 issued(issue("j-1").setSpiffeId("spiffe://mesh/workload/node-4")),
                 ErrorCode.INVALID_REQUEST,
-                "not that of the member");
+                "does not match the member");
         IssueJoinTokenRequest.Builder nobody = issue("j-1");
         nobody.getMemberBuilder().setNode("a/b");
-        refused(issued(nobody), ErrorCode.INVALID_REQUEST, "not a node id");
+        refused(issued(nobody), ErrorCode.INVALID_REQUEST, "invalid node id");
         IssueJoinTokenRequest.Builder nowhere = issue("j-1");
         nowhere.getMemberBuilder().clearHosts();
-        refused(issued(nowhere), ErrorCode.INVALID_REQUEST, "names no host");
+        refused(issued(nowhere), ErrorCode.INVALID_REQUEST, "has no hosts");
         nowhere.getMemberBuilder().addHosts("a").addHosts("a");
-        refused(issued(nowhere), ErrorCode.INVALID_REQUEST, "named twice");
+        refused(issued(nowhere), ErrorCode.INVALID_REQUEST, "more than once");
         IssueJoinTokenRequest.Builder everywhere = issue("j-1");
         for (int i = 0; i < DomainLimits.MEMBER_HOSTS_MAX; i++) {
             everywhere.getMemberBuilder().addHosts("h" + i);

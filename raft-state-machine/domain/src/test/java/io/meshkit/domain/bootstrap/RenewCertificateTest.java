@@ -168,7 +168,7 @@ class RenewCertificateTest {
                         holder(old),
                         asking().setLifetime(Times.duration(dayMs + 1)).build()),
                 ErrorCode.LIMIT_EXCEEDED,
-                "the certificate's join token allowed " + dayMs);
+                "the certificate's join token allowed at most " + dayMs);
         refused(
                 registry.mutate(
                         holder(old),
@@ -265,6 +265,6 @@ class RenewCertificateTest {
             assertThat(registry.mutate(holder(old), asking().build()).error()).isNull();
         }
 
-        refused(registry.mutate(holder(old), asking().build()), ErrorCode.LIMIT_EXCEEDED, "good certificates");
+        refused(registry.mutate(holder(old), asking().build()), ErrorCode.LIMIT_EXCEEDED, "valid certificates");
     }
 }

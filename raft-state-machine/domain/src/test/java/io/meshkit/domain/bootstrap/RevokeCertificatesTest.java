@@ -288,7 +288,7 @@ class RevokeCertificatesTest {
 
     @Test
     void unknown_isRefused() {
-        refused(registry.mutate(ROOT, spiffe(GW1)), ErrorCode.NOT_FOUND, "no good certificate");
+        refused(registry.mutate(ROOT, spiffe(GW1)), ErrorCode.NOT_FOUND, "no valid certificate");
         refused(registry.mutate(ROOT, batch("rack")), ErrorCode.NOT_FOUND, "neither");
         RevokeCertificatesRequest.Builder request = RevokeCertificatesRequest.newBuilder();
         refused(
@@ -339,7 +339,7 @@ class RevokeCertificatesTest {
         for (int i = 1; i < DomainLimits.CERTIFICATES_PER_IDENTITY_MAX; i++) {
             last = joined("j", GW1);
         }
-        refused(join("j", GW1), ErrorCode.LIMIT_EXCEEDED, "good certificates");
+        refused(join("j", GW1), ErrorCode.LIMIT_EXCEEDED, "valid certificates");
 
         ok(serial(last));
 

@@ -152,6 +152,6 @@ class EncodedRowsTest {
     void modRevision_ofSeveral_isNone() {
         assertThatThrownBy(() -> rows(shard("a", 3), shard("b", 4)).modRevision())
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("2 records");
+                .hasMessageContaining("but got 2");
     }
 }

@@ -135,10 +135,10 @@ class SortingTest {
             value = {
                 "colour | cannot be sorted by | adminState, clusterId, createRevision, id, meshVersion, modRevision, region,"
                         + " role, status, updatedAt, version, zone",
-                "id down | not an order | asc or desc",
-                "id desc desc | not an order | asc or desc",
+                "id down | invalid sort order | asc or desc",
+                "id desc desc | invalid sort order | asc or desc",
                 "id,,role | cannot be sorted by | one of",
-                "region, region desc | named twice | once",
+                "region, region desc | appears more than once | once",
             })
     void orderBy_malformed_isRefusedWithWhatIsAllowed(String orderBy, String message, String hint) {
         ErrorDetail error = registry.refused(peers(orderBy, 0, ""));
@@ -164,8 +164,8 @@ class SortingTest {
                 registry.query(peers("region", 1, ""), ListPeersResponse.class).getNextCursor();
 
         assertThat(registry.refused(peers("region desc", 1, cursor)).getMessage())
-                .contains("not one of this list");
-        assertThat(registry.refused(peers("", 1, cursor)).getMessage()).contains("not one of this list");
+                .contains("belongs to a different list");
+        assertThat(registry.refused(peers("", 1, cursor)).getMessage()).contains("belongs to a different list");
     }
 
     @Test

@@ -7,9 +7,9 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ApproveMutationRequest;
@@ -114,7 +114,7 @@ class FailoverTest {
         mesh.accept("eu", mesh.promotion("eu", "us").build());
 
         assertThat(mesh.mutate("eu", mesh.promotion("eu", "ap").build()).error().getMessage())
-                .endsWith("one to us by root is running");
+                .endsWith("another failover to us by root is running");
     }
 
     @Test
@@ -137,7 +137,7 @@ class FailoverTest {
 
     @Test
     void forced_whileThePrimaryTakesWrites_needsAFence() {
-        assertThat(mesh.force("us").error().getMessage()).endsWith("eu answers and takes writes");
+        assertThat(mesh.force("us").error().getMessage()).endsWith("eu is reachable and still accepts writes");
 
         mesh.accept("eu", FenceWritesRequest.getDefaultInstance());
         mesh.settle();
@@ -151,7 +151,7 @@ class FailoverTest {
         PromoteRegionRequest.Builder forced = mesh.promotion("us", "us").setForce(true);
         forced.getObservedBuilderList().forEach(status -> status.setRefuses(true));
 
-        assertThat(mesh.mutate("us", forced.build()).error().getMessage()).contains("eu runs");
+        assertThat(mesh.mutate("us", forced.build()).error().getMessage()).contains("eu is still running");
     }
 
     @Test

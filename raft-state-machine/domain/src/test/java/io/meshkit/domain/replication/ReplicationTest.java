@@ -254,7 +254,7 @@ class ReplicationTest {
         assertThat(mesh.mutate("eu", mesh.add("ap", "eu").setReplace(true).build())
                         .error()
                         .getHint())
-                .contains("loop");
+                .contains("only one group of regions");
     }
 
     @Test

@@ -22,7 +22,7 @@ class CheckTest {
 
         int bytes = MAX + MAX / fitting;
         assertThat(text(character.repeat(fitting + 1)).orElseThrow().getMessage())
-                .contains("has " + bytes + " bytes, at most " + MAX);
+                .contains("has " + bytes + " bytes, but at most " + MAX);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.meshkit.domain.rebalance.policy;
 
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.MaintenanceWindow;
 import java.time.DayOfWeek;
@@ -27,16 +28,10 @@ public final class MaintenanceWindows {
     static void check(MaintenanceWindow window, String field, Check check) {
         for (String day : window.getDaysList()) {
             check.that(
-                    DAYS.contains(day.toLowerCase(Locale.ROOT)),
-                    field + ".days",
-                    "unknown day: " + Check.quote(day),
-                    String.join(", ", DAYS));
+                    DAYS.contains(day.toLowerCase(Locale.ROOT)), () -> Errors.unknownValue(field + ".days", "day", day, DAYS));
         }
         check.that(
-                        TIME.matcher(window.getStart()).matches(),
-                        field + ".start",
-                        "not a time: " + Check.quote(window.getStart()),
-                        "HH:MM in UTC, for example 02:30")
+                        TIME.matcher(window.getStart()).matches(), () -> RebalancePolicyErrors.invalidWindowStart(field, window))
                 .duration(field + ".length", window.getLength(), MINUTE_MS, DAY_MS);
     }
 

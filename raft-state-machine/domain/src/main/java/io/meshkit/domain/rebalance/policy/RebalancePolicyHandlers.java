@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.placement.PlacementStrategies;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.DeleteRebalancePolicyRequest;
 import io.meshkit.v1.OwnerSource;
@@ -47,7 +48,6 @@ public final class RebalancePolicyHandlers {
                         (context, request, current) -> Decision.remove()));
     }
 
-    /** Validates the policy. {@code Check.that} takes a condition, a field, an error message and a hint. */
     private static void check(RebalancePolicy policy, Check check) {
         check.id(FIELD_PREFIX + "namespace", policy.getNamespace())
                 .meta(FIELD_PREFIX + "meta", policy.getMeta())
@@ -57,37 +57,22 @@ public final class RebalancePolicyHandlers {
                 .that(
                         policy.getStrategyId().isEmpty()
                                 || PlacementStrategies.find(policy.getStrategyId())
-                                        .isPresent(),
-                        FIELD_PREFIX + "strategyId",
-                        "unknown strategy: " + Check.quote(policy.getStrategyId()),
-                        String.join(", ", PlacementStrategies.ids()))
+                                        .isPresent(), () -> Errors.unknownValue(FIELD_PREFIX + "strategyId", "strategy", policy.getStrategyId(), PlacementStrategies.ids()))
                 .ids(FIELD_PREFIX + "excludedNodes", policy.getExcludedNodesList())
                 .ids(FIELD_PREFIX + "preferredNodes", policy.getPreferredNodesList())
                 .that(
-                        policy.getPeerSelector().isBlank() || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS,
-                        FIELD_PREFIX + "peerSelector",
-                        "peers are selected, but the owners are workers",
-                        "set owners to PEERS, or leave the selector out")
+                        policy.getPeerSelector().isBlank() || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS, () -> RebalancePolicyErrors.peerFilterWithWorkers(FIELD_PREFIX + "peerSelector"))
                 .texts(FIELD_PREFIX + "peerRoles", policy.getPeerRolesList())
                 .that(
-                        policy.getPeerRolesCount() == 0 || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS,
-                        FIELD_PREFIX + "peerRoles",
-                        "peers are selected, but the owners are workers",
-                        "set owners to PEERS, or leave the roles out");
+                        policy.getPeerRolesCount() == 0 || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS, () -> RebalancePolicyErrors.peerFilterWithWorkers(FIELD_PREFIX + "peerRoles"));
         LabelSelector.parse(FIELD_PREFIX + "peerSelector", policy.getPeerSelector(), check);
         TreeSet<String> preferredAndExcluded = new TreeSet<>(policy.getPreferredNodesList());
         preferredAndExcluded.retainAll(policy.getExcludedNodesList());
         check.that(
-                preferredAndExcluded.isEmpty(),
-                FIELD_PREFIX + "preferredNodes",
-                "both preferred and excluded: " + String.join(", ", preferredAndExcluded),
-                "name each node in one of the lists");
+                preferredAndExcluded.isEmpty(), () -> RebalancePolicyErrors.preferredAndExcluded(preferredAndExcluded));
         policy.getScorerWeightsMap()
                 .forEach((scorer, weight) -> check.that(
-                                ScorerIds.ALL.contains(scorer),
-                                FIELD_PREFIX + "scorerWeights",
-                                "unknown scorer: " + Check.quote(scorer),
-                                String.join(", ", ScorerIds.ALL))
+                                ScorerIds.ALL.contains(scorer), () -> Errors.unknownValue(FIELD_PREFIX + "scorerWeights", "scorer", scorer, ScorerIds.ALL))
                         .number(FIELD_PREFIX + "scorerWeights." + scorer, weight, 0, 100));
         checkLimits(policy, check);
         check.each(
@@ -106,19 +91,12 @@ public final class RebalancePolicyHandlers {
         checkDuration("cooldown", policy.hasCooldown(), policy.getCooldown(), 0, check);
         checkDuration("moveTimeout", policy.hasMoveTimeout(), policy.getMoveTimeout(), 1_000, check);
         check.that(
-                policy.getInFlightMax() == 0 || policy.getInFlightPerNodeMax() <= policy.getInFlightMax(),
-                FIELD_PREFIX + "inFlightPerNodeMax",
-                "more shards may move at one node than altogether: " + policy.getInFlightPerNodeMax() + " and "
-                        + policy.getInFlightMax(),
-                "at most inFlightMax");
+                policy.getInFlightMax() == 0 || policy.getInFlightPerNodeMax() <= policy.getInFlightMax(), () -> RebalancePolicyErrors.nodeLimitAboveTotal(policy));
     }
 
     private static void checkRange(String field, int value, int max, Check check) {
         check.that(
-                value >= 0 && value <= max,
-                FIELD_PREFIX + field,
-                FIELD_PREFIX + field + " is " + value,
-                "1–" + max + ", or 0 for the default");
+                value >= 0 && value <= max, () -> Errors.outOfRangeOrUnset(FIELD_PREFIX + field, value, max));
     }
 
     private static void checkDuration(String field, boolean isSet, Duration value, long minMs, Check check) {

@@ -1,0 +1,59 @@
+package io.meshkit.domain.leadership;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Leadership;
+import org.jspecify.annotations.Nullable;
+
+/** The errors of leader elections and their fencing tokens. */
+final class LeadershipErrors {
+    private LeadershipErrors() {}
+
+    // Elections
+
+    static ErrorDetail hasLeader(Leadership.Builder scope) {
+        return Errors.precondition(
+                "election " + scope.getScope() + " already has the leader " + scope.getLeaderId(),
+                "Set queue to wait for the leadership, or retry later.");
+    }
+
+    static ErrorDetail tooManyCandidates(String scope) {
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "election " + scope + " has reached the limit of " + DomainLimits.LEADERSHIP_CANDIDATES_MAX + " waiting candidates",
+                "Retry after some candidates have resigned.");
+    }
+
+    static ErrorDetail tooLarge(Leadership election) {
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "election " + election.getScope() + " would take " + election.getSerializedSize() + " bytes with its candidates, and the limit is " + DomainLimits.LEADERSHIP_BYTES_MAX,
+                "Give the candidates fewer or shorter labels.");
+    }
+
+    static ErrorDetail deletionWithLeader(Leadership election) {
+        return Errors.precondition(
+                "election " + election.getScope() + " cannot be deleted while " + election.getLeaderId() + " is its leader",
+                "Have the leader resign first.");
+    }
+
+    // Fencing tokens
+
+    static ErrorDetail staleToken(long token, String scope, @Nullable Leadership leadership) {
+        return Errors.ofField(
+                ErrorCode.STALE_FENCING_TOKEN,
+                Fencing.FIELD,
+                "fencing token " + token + " is not valid for election " + scope + ", " + (leadership == null ? "which does not exist" : "whose current token is " + leadership.getFencingToken()),
+                "Stop acting as the leader, and campaign again.");
+    }
+
+    static ErrorDetail leadershipEnded(long currentToken, String scope) {
+        return Errors.ofField(
+                ErrorCode.LEASE_EXPIRED,
+                Fencing.FIELD,
+                "the holder of fencing token " + currentToken + " is no longer the leader of election " + scope,
+                "Its lease expired, or it resigned. Stop acting as the leader, and campaign again.");
+    }
+}

@@ -1,0 +1,75 @@
+package io.meshkit.domain.rebalance;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.RebalanceMove;
+import io.meshkit.v1.RebalancePlan;
+import java.util.Locale;
+
+/** The errors of rebalance plans. */
+final class RebalanceErrors {
+    private RebalanceErrors() {}
+
+    // Creating a plan
+
+    static ErrorDetail nothingToMove(String namespace) {
+        return Errors.precondition(
+                "nothing needs to move in namespace " + namespace,
+                "Specify the moves explicitly, or lower the policy's tolerancePercent.");
+    }
+
+    static ErrorDetail shardNotFound(String field, String namespace, RebalanceMove requestedMove) {
+        return Errors.missingReference(
+                field + ".shardId",
+                "shard",
+                namespace + "/" + requestedMove.getShardId(),
+                "To list the shards, run: omnirelay mesh shards list");
+    }
+
+    static ErrorDetail nodeNotEligible(String field, RebalanceMove requestedMove, String refusal) {
+        return Errors.ofField(
+                ErrorCode.PRECONDITION_FAILED,
+                field + ".toNodeId",
+                "node " + requestedMove.getToNodeId() + " cannot receive shards: it " + refusal,
+                "Choose another node.");
+    }
+
+    // Existing plans
+
+    static ErrorDetail planOutdated(RebalancePlan plan) {
+        return Errors.precondition(
+                "plan " + plan.getId() + " is out of date: all of its shards have changed since it was created",
+                "Cancel it, and create a new plan.");
+    }
+
+    static ErrorDetail illegalTransition(RebalancePlan plan, String action) {
+        return Errors.precondition(
+                "plan " + plan.getId() + " is " + stateName(plan) + " and cannot be " + action,
+                plan.hasEndedAt() ? "Create a new plan." : "To see its state, run: omnirelay mesh shards rebalance status " + plan.getNamespace());
+    }
+
+    static ErrorDetail planStillOpen(String namespace, RebalancePlan openPlan) {
+        return Errors.precondition(
+                "namespace " + namespace + " already has the unfinished plan " + openPlan.getId(),
+                "Approve or cancel it first, or wait until it has ended.");
+    }
+
+    static ErrorDetail invalidPlanId(String id) {
+        return Errors.invalid(
+                "id",
+                "invalid plan id " + Check.quote(id),
+                "Use the form NAMESPACE.NUMBER, such as orders.1042.");
+    }
+
+    static ErrorDetail nothingToRollBack(RebalancePlan plan) {
+        return Errors.precondition(
+                "plan " + plan.getId() + " has moved nothing, so it cannot be rolled back",
+                "Cancel it instead.");
+    }
+
+    private static String stateName(RebalancePlan plan) {
+        return plan.getState().name().substring("REBALANCE_PLAN_STATE_".length()).toLowerCase(Locale.ROOT);
+    }
+}

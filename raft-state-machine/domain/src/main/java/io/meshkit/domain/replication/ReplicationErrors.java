@@ -1,0 +1,230 @@
+package io.meshkit.domain.replication;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.v1.AdvanceFailoverRequest;
+import io.meshkit.v1.ChangeOrigin;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.HashReplicatedRecordsRequest;
+import io.meshkit.v1.PreflightCheck;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.RejoinRegionRequest;
+
+/** The errors of cross-region replication. */
+final class ReplicationErrors {
+    private ReplicationErrors() {}
+
+    // Membership of regions
+
+    static ErrorDetail notReplicated() {
+        return Errors.precondition(
+                "cross-region replication is not set up on this quorum",
+                "To set it up, run: omnirelay mesh replication start");
+    }
+
+    static ErrorDetail unknownRegion(Topology topology, String name) {
+        return Errors.of(
+                ErrorCode.NOT_FOUND,
+                "there is no region " + name,
+                "Use one of: " + String.join(", ", topology.record().getRegionsList().stream().map(Region::getName).toList()) + ".");
+    }
+
+    static ErrorDetail noSpiffeId(String field, Region region) {
+        return Errors.invalid(
+                field + ".principal",
+                "region " + region.getName() + " has no SPIFFE id with which to authenticate to other regions",
+                "Set replication.certificate, replication.key and replication.ca on each of its nodes.");
+    }
+
+    static ErrorDetail invalidNodes(String field, Region region) {
+        return Errors.invalid(
+                field + ".nodes",
+                "the node list of region " + region.getName() + " is empty or contains duplicates",
+                "Specify each of the quorum's nodes once.");
+    }
+
+    static ErrorDetail invalidReplicationRecord(String field) {
+        return Errors.invalid(
+                field,
+                field + " is not a valid description of the regions",
+                "Pass the record that the primary returned from AddRegion.");
+    }
+
+    static ErrorDetail wrongQuorumId(Region region) {
+        return Errors.invalid(
+                "region.quorumId",
+                region.getQuorumId() + " is not the id of this quorum",
+                "To see the id, run: omnirelay quorum status");
+    }
+
+    static ErrorDetail regionExists(Region existingRegion) {
+        return Errors.of(
+                ErrorCode.ALREADY_EXISTS,
+                "quorum " + existingRegion.getQuorumId() + " is already registered as region " + existingRegion.getName(),
+                "Each region needs its own name and its own quorum. Choose others, or remove that region first.");
+    }
+
+    static ErrorDetail tooManyRegions(int max) {
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "the limit of " + max + " regions has been reached",
+                "Remove a region first.");
+    }
+
+    static ErrorDetail removalOfPrimary(String region) {
+        return Errors.precondition(
+                "region " + region + " is the primary and cannot be removed",
+                "Promote another region first.");
+    }
+
+    static ErrorDetail notAdded() {
+        return Errors.precondition(
+                "this quorum is not in the primary's list of regions",
+                "First run at the primary: omnirelay mesh replication add");
+    }
+
+    static ErrorDetail wouldFollowItself() {
+        return Errors.precondition(
+                "this quorum is listed as the primary, and cannot follow itself",
+                "To set it up as a primary, run: omnirelay mesh replication start");
+    }
+
+    static ErrorDetail hasLeases(long count) {
+        return Errors.precondition(
+                "this quorum holds " + count + " leases, whose ids could conflict with those of the primary",
+                "Stop its peers, leaders and workers, or point them at the primary." + " Then wait until their leases have expired.");
+    }
+
+    static ErrorDetail wouldLoseAdministrators() {
+        return Errors.precondition(
+                "the primary's role bindings would replace those of all administrators of this quorum",
+                "First grant mesh.admin in a binding whose id begins with '" + ReplicatedScope.LOCAL_BINDING + "'.");
+    }
+
+    static ErrorDetail wouldReplaceRecords(String example) {
+        return Errors.precondition(
+                "this quorum holds records that the primary's would replace, such as " + example,
+                "Save them with 'omnirelay mesh export', then retry with --replace.");
+    }
+
+    static ErrorDetail hasFollowers(String region) {
+        return Errors.precondition(
+                "region " + region + " cannot leave while other regions follow it",
+                "Promote one of them, or remove them all first.");
+    }
+
+    static ErrorDetail alreadyReplicated(CommandContext context) {
+        return Errors.precondition(
+                "this quorum is already region " + context.region().row().getName() + ", with " + Topology.of(context.view()).primary() + " as its primary",
+                "A quorum can belong to only one group of regions. To leave this one, run:" + " omnirelay mesh replication leave");
+    }
+
+    // Copying records
+
+    static ErrorDetail unknownRecordKind() {
+        return Errors.invalid(
+                "records",
+                "the source region sent a record of a kind that this version does not support",
+                "Upgrade this region.");
+    }
+
+    static ErrorDetail changeOutOfOrder(ChangeOrigin origin) {
+        return Errors.precondition(
+                "revision " + origin.getRevision() + " of region " + origin.getRegion() + " is not the next change that this region expects",
+                "Resume replication from this region's current position.");
+    }
+
+    static ErrorDetail backfillSuperseded() {
+        return Errors.precondition(
+                "this full copy of the primary's records was superseded by a newer one",
+                "No action is needed. The newer copy continues.");
+    }
+
+    static ErrorDetail backfillWouldDropChanges() {
+        return Errors.precondition(
+                "a full copy of the primary's records would discard changes that only this region has",
+                "To save those changes and then copy, run: omnirelay mesh replication rejoin");
+    }
+
+    static ErrorDetail conflictingChange(RecordRef<?> ref) {
+        return Errors.precondition(
+                "the replicated change of " + ref.kind().name() + " " + ref.name() + " conflicts with this region's records",
+                "Compare the regions with 'omnirelay mesh replication verify'." + " To copy all records again, run: omnirelay mesh replication rejoin");
+    }
+
+    static ErrorDetail invalidKeyRange() {
+        return Errors.invalid(
+                "toKey",
+                "toKey must be greater than fromKey",
+                "Use the nextKey values of earlier responses.");
+    }
+
+    static ErrorDetail positionUnavailable(HashReplicatedRecordsRequest request) {
+        return Errors.precondition(
+                "this region does not have the state at replication sequence " + request.getPosition().getSequence(),
+                "Compare the regions again after they have caught up with each other.");
+    }
+
+    // Shared credentials
+
+    static ErrorDetail bindingsNotReplicated() {
+        return Errors.precondition(
+                "bindings are not replicated, so a shared credential would have no rights in other regions",
+                "Remove all regions, then restart replication with bindings included.");
+    }
+
+    static ErrorDetail credentialsNotShared() {
+        return Errors.precondition(
+                "credentials are not shared between regions",
+                "To share them, run: omnirelay mesh replication share-credentials");
+    }
+
+    static ErrorDetail credentialsSharedAgain() {
+        return Errors.precondition(
+                "the credentials of other regions were not removed, because sharing was enabled again",
+                "No action is needed.");
+    }
+
+    // Failover and recovery
+
+    static ErrorDetail preflightFailed(String region, PreflightCheck check) {
+        return Errors.precondition(
+                "region " + region + " cannot be promoted: " + check.getFound(),
+                check.getHint());
+    }
+
+    static ErrorDetail forcedFromAnotherRegion(String localRegion, String target) {
+        return Errors.precondition(
+                "a forced promotion must be sent to the region being promoted, but this is region " + localRegion,
+                "Send the request to a node of " + target + ".");
+    }
+
+    static ErrorDetail failoverStepOutdated(AdvanceFailoverRequest request) {
+        return Errors.precondition(
+                "this step of failover " + request.getFailoverId() + " no longer applies, because the failover's state has changed",
+                "To see its state, run: omnirelay mesh replication status");
+    }
+
+    static ErrorDetail rejoinOfPrimary(RegionRow regionState) {
+        return Errors.precondition(
+                "region " + regionState.getName() + " cannot rejoin, because it still considers itself the primary",
+                "If another region was promoted, wait until the two are connected. To check, run:" + " omnirelay mesh replication status");
+    }
+
+    static ErrorDetail lostChangesNotConfirmed(RegionRow regionState, long lostRecordCount, RejoinRegionRequest request) {
+        return Errors.precondition(
+                "region " + regionState.getName() + " has " + lostRecordCount + " changes that the primary lacks, but the request confirms the loss of " + request.getLostRecords(),
+                "To save them to a file and then rejoin, run: omnirelay mesh replication rejoin");
+    }
+
+    static ErrorDetail noPrimaryInSource() {
+        return Errors.precondition(
+                "the recovery source lists no primary to follow, because this quorum was not one of" + " several regions at that time",
+                "Recover from another source. Alternatively, recover with --leave-replication, and then" + " run: omnirelay mesh replication add");
+    }
+}

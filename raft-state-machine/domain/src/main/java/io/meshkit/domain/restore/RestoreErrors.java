@@ -1,0 +1,73 @@
+package io.meshkit.domain.restore;
+
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.RestoreRow;
+import org.jspecify.annotations.Nullable;
+
+/** The errors of restores and recoveries. */
+final class RestoreErrors {
+    private RestoreErrors() {}
+
+    // Recovering a quorum
+
+    static ErrorDetail recoveryStepMissing() {
+        return Errors.invalid(
+                "begin",
+                "the recovery request has no step",
+                "Set one of load, begin or shardsAfter.");
+    }
+
+    static ErrorDetail incompleteCopy() {
+        return Errors.precondition(
+                "this region was copying the primary's records, so its own are incomplete",
+                "Recover with --rejoin, or from a backup.");
+    }
+
+    static ErrorDetail otherRegionsExist(Replication replication) {
+        return Errors.precondition(
+                "the quorum is one of " + replication.getRegionsCount() + " regions, and another may have newer records or be the primary by now",
+                "If this region was the primary, promote another one. Then recover with --rejoin." + " If all other regions are lost, use --leave-replication, which creates an independent" + " quorum.");
+    }
+
+    // Restoring a backup
+
+    static ErrorDetail restoreStepMissing() {
+        return Errors.invalid(
+                "begin",
+                "the restore request has no step",
+                "Set one of begin, part or finish.");
+    }
+
+    static ErrorDetail unknownRecordKind() {
+        return Errors.invalid(
+                "part.records",
+                "the backup contains a record of a kind that this version does not support",
+                "Upgrade the quorum to the version that created the backup.");
+    }
+
+    static ErrorDetail restoreNotReplicated(String region) {
+        return Errors.precondition(
+                "this quorum is region " + region + ", and the restore would not be replicated to the other regions",
+                "First run 'omnirelay mesh replication leave'. After the restore, add the other regions again.");
+    }
+
+    static ErrorDetail registryNotEmpty(long existingRecordCount) {
+        return Errors.precondition(
+                "the registry is not empty: it holds " + existingRecordCount + " records",
+                "Restore into a new quorum. To replace the existing records instead, run:" + " omnirelay mesh backup restore --replace");
+    }
+
+    static ErrorDetail restoreNotRunning(@Nullable RestoreRow runningRestore) {
+        return Errors.precondition(
+                runningRestore == null ? "no restore is running" : "this restore was superseded by another restore, " + runningRestore.getId(),
+                "Start the restore again.");
+    }
+
+    static ErrorDetail partOutOfOrder(long receivedParts, long parts) {
+        return Errors.precondition(
+                "the registry has received " + receivedParts + " parts of the backup, but the request expects " + parts,
+                "Start the restore again.");
+    }
+}
