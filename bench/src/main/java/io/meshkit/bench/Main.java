@@ -1,4 +1,5 @@
 package io.meshkit.bench;
+import java.io.PrintWriter;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -48,8 +49,18 @@ public final class Main {
 
     /** Runs the command and returns its exit code, as defined by {@link ErrorCode#exitCode()}. */
     static int run(String... args) {
+        CommandLine command = commandLine();
+        if (args.length == 0) {
+            command.usage(command.getOut());
+            return 0;
+        }
+        return command.execute(args);
+    }
+
+    static CommandLine commandLine() {
         CommandLine command = new CommandLine(new Main());
         command.setCaseInsensitiveEnumValuesAllowed(true);
+        command.setParameterExceptionHandler((e, args) -> reportUsageError(e));
         command.setExecutionExceptionHandler((e, failedCommand, parseResult) -> {
             if (e instanceof RegistryException registryError) {
                 failedCommand.getErr().println("error: " + registryError.getMessage());
@@ -61,10 +72,15 @@ public final class Main {
             failedCommand.getErr().println("error: " + e);
             return ErrorCode.INTERNAL.exitCode();
         });
-        if (args.length == 0) {
-            command.usage(command.getOut());
-            return 0;
-        }
-        return command.execute(args);
+        return command;
+    }
+
+    private static int reportUsageError(CommandLine.ParameterException error) {
+        CommandLine command = error.getCommandLine();
+        PrintWriter err = command.getErr();
+        err.println("error: " + error.getMessage());
+        CommandLine.UnmatchedArgumentException.printSuggestions(error, err);
+        err.println("For usage, run: " + command.getCommandSpec().qualifiedName() + " --help");
+        return ErrorCode.INVALID_REQUEST.exitCode();
     }
 }

@@ -1,4 +1,5 @@
 package io.meshkit.raft.ratis;
+import io.meshkit.raft.pacing.MajorityDelays;
 
 import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.FollowerProgress;
@@ -92,29 +93,20 @@ final class CommitBroadcaster {
 
     /** Returns the delays that the links have measured. Takes no lock. */
     NetworkDelays delays(Set<NodeId> voters) {
-        List<Long> roundTrips = new ArrayList<>();
-        long backlogNanos = 0;
+        MajorityDelays majority = new MajorityDelays(voters.size());
         for (LinkAwareAppender appender : appenders) {
             if (!isResponsive(appender)) {
                 continue;
             }
             NetworkDelays delays = appender.link().delays().orElse(null);
             if (delays != null) {
-                backlogNanos = Math.max(backlogNanos, delays.backlogNanos());
-                if (voters.contains(appender.member())) {
-                    roundTrips.add(delays.roundTripNanos());
-                }
+                majority.add(delays, voters.contains(appender.member()));
             } else if (appender.link().isCatchingUp()) {
                 // Each entry costs a sync, so the follower catches up sooner if there are fewer of them.
                 return NetworkDelays.NONE;
             }
         }
-        int followersNeeded = voters.size() / 2;
-        if (followersNeeded == 0 || roundTrips.size() < followersNeeded) {
-            return NetworkDelays.NONE;
-        }
-        Collections.sort(roundTrips);
-        return new NetworkDelays(roundTrips.get(followersNeeded - 1), backlogNanos);
+        return majority.result();
     }
 
     long linksInUse() {

@@ -28,26 +28,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Call {@link #start}, warm up, call {@link #beginWindow}, wait, and call {@link #endWindow}. Thread-safe.
  */
 public final class ClosedLoop implements MeasurementWindow.Loop {
-    /** The error code for operations that never complete, so that a client that loses calls does not look fast. */
-    static final String STALLED = "STALLED";
-
     private static final long ERROR_PAUSE_MS = 10;
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
-    private static final int SIGNIFICANT_DIGITS = 3;
+    
 
     /** The measured operation. Its future completes with the number of retries that it needed. */
     private final AsyncOperation operation;
 
     private final Executor retryExecutor;
-    private final Recorder latency = new Recorder(LATENCY_NANOS_MAX, SIGNIFICANT_DIGITS);
-    private final ConcurrentMap<String, LongAdder> errors = new ConcurrentHashMap<>();
-    private final LongAdder retries = new LongAdder();
+    private final WindowRecorder recorder = WindowRecorder.cappedAt(LATENCY_NANOS_MAX);
     private final AtomicLong sequence = new AtomicLong();
     /** Has one registered party for each active slot and one for the caller of {@link #endWindow}. */
     private final Phaser activeSlots = new Phaser(1);
 
     private volatile boolean stopping;
-    private long windowStartNanos;
+    
 
     public ClosedLoop(AsyncOperation operation) {
         this(operation, CompletableFuture.delayedExecutor(ERROR_PAUSE_MS, TimeUnit.MILLISECONDS));
@@ -70,44 +65,27 @@ public final class ClosedLoop implements MeasurementWindow.Loop {
     /** Starts the measurement window. Discards the successes of the warm-up, but keeps its failures. */
     @Override
     public void beginWindow() {
-        latency.getIntervalHistogram();
-        // The call above has reset the latency recorder.
-        retries.reset();
-        windowStartNanos = System.nanoTime();
+        recorder.beginWindow();
     }
 
     /**
      * Stops counting successes, starts no more operations and waits for those in flight.
      *
-     * @param drainMs how long to wait before counting the remaining operations as {@link #STALLED}
+     * @param drainMs how long to wait before counting the remaining operations as {@link WindowRecorder#STALLED}
      */
     @Override
     public OperationStats endWindow(long drainMs) throws InterruptedException {
-        long elapsedNanos = Math.max(1, System.nanoTime() - windowStartNanos);
-        Histogram latencies = latency.getIntervalHistogram();
-        long retryCount = retries.sum();
+        return recorder.endWindow(() -> drain(drainMs));
+    }
+
+    private void drain(long drainMs) throws InterruptedException {
         stopping = true;
         int phase = activeSlots.arriveAndDeregister();
         try {
             activeSlots.awaitAdvanceInterruptibly(phase, drainMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            countErrors(STALLED, activeSlots.getUnarrivedParties());
+            recorder.countErrors(WindowRecorder.STALLED, activeSlots.getUnarrivedParties());
         }
-        Map<String, Long> failures = new TreeMap<>();
-        errors.forEach((code, number) -> failures.put(code, number.sum()));
-        return new OperationStats(latencies, elapsedNanos, retryCount, failures);
-    }
-
-    private void countErrors(String code, long number) {
-        errors.computeIfAbsent(code, unusedKey -> new LongAdder()).add(number);
-    }
-
-    /** Returns the name of the registry's error code, or otherwise of the exception class. */
-    static String codeOf(Throwable failure) {
-        Throwable cause = Failures.unwrap(failure);
-        return cause instanceof RegistryException registryError
-                ? registryError.code().name()
-                : cause.getClass().getSimpleName();
     }
 
     /** Runs one operation at a time. */
@@ -139,12 +117,11 @@ public final class ClosedLoop implements MeasurementWindow.Loop {
 
         private void onCompleted(long startedNanos, @Nullable Integer retryCount, @Nullable Throwable failure) {
             if (failure == null) {
-                latency.recordValue(Math.min(System.nanoTime() - startedNanos, LATENCY_NANOS_MAX));
-                retries.add(retryCount == null ? 0 : retryCount);
+                recorder.recordSuccess(startedNanos, retryCount == null ? 0 : retryCount);
                 startNext();
                 return;
             }
-            countErrors(codeOf(failure), 1);
+            recorder.recordFailure(failure);
             if (stopping) {
                 startNext();
             } else {

@@ -23,16 +23,14 @@ public final class SteadyLoop implements MeasurementWindow.Loop {
     private static final int IN_FLIGHT_MAX = 50_000;
 
     private static final long DRAIN_MS = 15_000;
-    private static final int SIGNIFICANT_DIGITS = 3;
+    
 
     private final int perSecond;
-    private final Recorder latency = new Recorder(SIGNIFICANT_DIGITS);
-    private final Map<String, Long> errors = new ConcurrentHashMap<>();
-    private final LongAdder retries = new LongAdder();
+    private final WindowRecorder recorder = WindowRecorder.uncapped();
     private final Semaphore slots = new Semaphore(IN_FLIGHT_MAX);
     private final long startNanos = System.nanoTime();
     private volatile boolean stopping;
-    private long windowStartNanos = startNanos;
+    
 
     /** Creates a loop whose schedule begins now. */
     SteadyLoop(int perSecond) {
@@ -44,9 +42,8 @@ public final class SteadyLoop implements MeasurementWindow.Loop {
             throws InterruptedException {
         SteadyLoop loop = new SteadyLoop(perSecond);
         loop.generate(operation, Math.max(1, duration.toMillis() * perSecond / 1000));
-        Map<String, Long> failures = loop.drain(DRAIN_MS);
-        return new OperationStats(
-                loop.latency.getIntervalHistogram(), System.nanoTime() - loop.startNanos, loop.retries.sum(), failures);
+        loop.drain(DRAIN_MS);
+        return loop.recorder.endWindow();
     }
 
     /** Runs the load in the background until {@link #endWindow} is called. */
@@ -55,7 +52,7 @@ public final class SteadyLoop implements MeasurementWindow.Loop {
             try {
                 generate(operation, Long.MAX_VALUE);
             } catch (InterruptedException e) {
-                countError(ClosedLoop.codeOf(e));
+                recorder.recordFailure(e);
             }
         });
     }
@@ -70,7 +67,7 @@ public final class SteadyLoop implements MeasurementWindow.Loop {
             if (slots.tryAcquire()) {
                 startOne(operation, sequence);
             } else if (!stopping) {
-                countError(BACKLOG);
+                recorder.countErrors(BACKLOG, 1);
             }
             TimeUnit.NANOSECONDS.sleep(scheduledNanos(sequence + 1) - System.nanoTime());
         }
@@ -79,39 +76,32 @@ public final class SteadyLoop implements MeasurementWindow.Loop {
     private void startOne(AsyncOperation operation, long sequence) {
         var unused = operation.tryStart(sequence).whenComplete((retryCount, failure) -> {
             if (failure == null) {
-                latency.recordValue(Math.max(0, System.nanoTime() - scheduledNanos(sequence)));
-                retries.add(retryCount);
+                recorder.recordSuccess(scheduledNanos(sequence), retryCount);
             } else {
-                countError(ClosedLoop.codeOf(failure));
+                recorder.recordFailure(failure);
             }
             slots.release();
         });
     }
 
-    private void countError(String code) {
-        errors.merge(code, 1L, Long::sum);
-    }
+    
 
     @Override
     public void beginWindow() {
-        latency.reset();
-        retries.reset();
-        windowStartNanos = System.nanoTime();
+        recorder.beginWindow();
     }
 
     /** Counts only the successes within the window, so a system that falls behind shows a lower rate. */
     @Override
     public OperationStats endWindow(long drainMs) throws InterruptedException {
-        long elapsedNanos = Math.max(1, System.nanoTime() - windowStartNanos);
-        return new OperationStats(latency.getIntervalHistogram(), elapsedNanos, retries.sum(), drain(drainMs));
+        return recorder.endWindow(() -> drain(drainMs));
     }
 
-    /** Stops the load, waits for the operations in flight, and returns the errors. */
-    private Map<String, Long> drain(long drainMs) throws InterruptedException {
+    /** Stops the load, and waits for the operations in flight. */
+    private void drain(long drainMs) throws InterruptedException {
         stopping = true;
         if (!slots.tryAcquire(IN_FLIGHT_MAX, drainMs, TimeUnit.MILLISECONDS)) {
-            errors.put(ClosedLoop.STALLED, (long) IN_FLIGHT_MAX - slots.availablePermits());
+            recorder.countErrors(WindowRecorder.STALLED, (long) IN_FLIGHT_MAX - slots.availablePermits());
         }
-        return new TreeMap<>(errors);
     }
 }

@@ -121,7 +121,7 @@ class ClosedLoopTest {
         operation.succeedOldest(0);
         OperationStats tally = loop.endWindow(1);
         assertThat(tally.operations()).isEqualTo(1);
-        assertThat(tally.errors()).containsExactly(java.util.Map.entry(ClosedLoop.STALLED, 3L));
+        assertThat(tally.errors()).containsExactly(java.util.Map.entry(WindowRecorder.STALLED, 3L));
     }
 
     /** A million operations that end at once: a loop that recursed would overflow its stack. */

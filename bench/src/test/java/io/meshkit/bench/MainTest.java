@@ -1,0 +1,23 @@
+package io.meshkit.bench;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.io.StringWriter;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.meshkit.api.ErrorCode;
+import java.io.PrintWriter;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class MainTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"--rounds=many", "--warmup-rounds=-1", "--zzz"})
+    void badOption_printsTheErrorAndPointsToTheHelp(String option) {
+        StringWriter err = new StringWriter();
+
+        int exitCode = Main.commandLine().setErr(new PrintWriter(err)).execute("run", option);
+
+        assertThat(exitCode).isEqualTo(ErrorCode.INVALID_REQUEST.exitCode());
+        assertThat(err.toString())
+                .hasLineCount(2)
+                .startsWith("error: ")
+                .contains(option.replaceFirst("=.*", ""), "For usage, run: omnirelay bench run --help");
+    }
+}

@@ -1,0 +1,38 @@
+package io.meshkit.raft.pacing;
+import java.util.Arrays;
+
+/** Combines the delays to single followers into the delays that a commit faces. Not thread-safe. */
+public final class MajorityDelays {
+    private static final long UNKNOWN = Long.MAX_VALUE;
+
+    /** The shortest round trips in ascending order, one for each follower that a majority needs. */
+    private final long[] roundTripNanos;
+
+    private long backlogNanos;
+
+    /** Starts without followers. The number of voters includes the leader. */
+    public MajorityDelays(int voterCount) {
+        roundTripNanos = new long[voterCount / 2];
+        Arrays.fill(roundTripNanos, UNKNOWN);
+    }
+
+    /** Adds a follower. Only the backlog counts if it has no vote. */
+    public void add(NetworkDelays follower, boolean isVoter) {
+        backlogNanos = Math.max(backlogNanos, follower.backlogNanos());
+        if (!isVoter) {
+            return;
+        }
+        long toInsert = follower.roundTripNanos();
+        for (int i = 0; i < roundTripNanos.length; i++) {
+            long kept = roundTripNanos[i];
+            roundTripNanos[i] = Math.min(kept, toInsert);
+            toInsert = Math.max(kept, toInsert);
+        }
+    }
+
+    /** Returns {@link NetworkDelays#NONE} if the leader is the only voter, or too few voters were added. */
+    public NetworkDelays result() {
+        long majorityNanos = roundTripNanos.length == 0 ? UNKNOWN : roundTripNanos[roundTripNanos.length - 1];
+        return majorityNanos == UNKNOWN ? NetworkDelays.NONE : new NetworkDelays(majorityNanos, backlogNanos);
+    }
+}
