@@ -1,6 +1,6 @@
 package io.meshkit.jepsen;
 
-import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Counterexample;
 import io.meshkit.jepsen.checker.DeltaDebugging;
 import io.meshkit.jepsen.checker.Judgement;

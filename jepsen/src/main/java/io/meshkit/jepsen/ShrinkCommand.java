@@ -1,6 +1,6 @@
 package io.meshkit.jepsen;
 
-import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryException;

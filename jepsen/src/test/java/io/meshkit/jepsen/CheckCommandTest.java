@@ -2,7 +2,7 @@ package io.meshkit.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

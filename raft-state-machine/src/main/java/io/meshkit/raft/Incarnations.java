@@ -1,6 +1,5 @@
 package io.meshkit.raft;
 
-import io.meshkit.raft.identity.StartsFile;
 import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,8 +24,6 @@ public record Incarnations(long removalIndex, long count, List<Long> ids) {
      */
     static final int IDS_KEPT = 256;
 
-    public static final String FILE = "starts";
-
     public Incarnations {
         ids = List.copyOf(ids);
         if (count < ids.size() || (count > 0 && ids.isEmpty())) {
@@ -50,33 +47,5 @@ public record Incarnations(long removalIndex, long count, List<Long> ids) {
     public boolean containsStart(long startNumber, long id) {
         long position = startNumber - 1 - (count - ids.size());
         return startNumber <= count && (position < 0 || ids.get((int) position) == id);
-    }
-
-    /**
-     * Reads the directory's start history, which is empty if the file is missing (older releases write none).
-     *
-     * @throws CorruptionException if the file is damaged
-     */
-    public static Incarnations read(Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
-        if (!Files.exists(file)) {
-            return empty(0);
-        }
-        try {
-            String[] fields = String.join("\n", StartsFile.read(file)).split(" ", -1);
-            List<Long> ids = new ArrayList<>();
-            for (int i = 2; i < fields.length; i++) {
-                ids.add(Long.parseUnsignedLong(fields[i], 16));
-            }
-            return new Incarnations(Long.parseLong(fields[0]), Long.parseLong(fields[1]), ids);
-        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-            throw new CorruptionException(file, "it cannot be parsed", e);
-        }
-    }
-
-    /** Writes the history durably, as one line: the removal index, the count and the ids in hex. */
-    public void write(Path directory) throws IOException {
-        String hexIds = ids.stream().map(id -> " " + Long.toHexString(id)).collect(Collectors.joining());
-        StartsFile.write(directory.resolve(FILE), List.of(removalIndex + " " + count + hexIds));
     }
 }

@@ -1,6 +1,5 @@
 package io.meshkit.raft;
 
-import io.meshkit.raft.health.DiskReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,5 @@
 package io.meshkit.raft;
 
-import io.meshkit.raft.health.DiskReport;
-import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;

@@ -1,4 +1,5 @@
 package io.meshkit.raft;
+import io.meshkit.raft.identity.StartsFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,13 +14,13 @@ class IncarnationsTest {
 
     @Test
     void starts_outlastTheProcessAndKeepTheLastOnes() throws Exception {
-        assertThat(Incarnations.read(directory)).isEqualTo(Incarnations.empty(0));
+        assertThat(StartsFile.readHistory(directory)).isEqualTo(Incarnations.empty(0));
         Incarnations many = Incarnations.empty(7);
         for (long id = 1; id <= Incarnations.IDS_KEPT + 10; id++) {
             many = many.withStart(-id);
         }
-        many.write(directory);
-        Incarnations read = Incarnations.read(directory);
+        StartsFile.writeHistory(directory, many);
+        Incarnations read = StartsFile.readHistory(directory);
         assertThat(read).isEqualTo(many);
         assertThat(read.ids()).hasSize(Incarnations.IDS_KEPT);
         assertThat(read.containsStart(read.count(), -read.count())).isTrue();

@@ -56,8 +56,7 @@ public record Attempt(
     }
 
     /** Returns the named detail of the completion, or else of the invocation, or null. */
-    @Nullable
-    JsonElement detail(String name) {
+    public @Nullable JsonElement detail(String name) {
         JsonElement completionDetail =
                 completion == null ? null : completion.details().get(name);
         return completionDetail != null

@@ -5,7 +5,7 @@ import io.meshkit.jepsen.history.History;
 /**
  * Checks one guarantee of the registry against the history of operations that a fault test recorded.
  *
- * <p>Implementations are immutable. {@link Checkers} lists them by workload, and {@code docs/internals/jepsen.md} describes the
+ * <p>Implementations are immutable. {@code Checkers} lists them by workload, and {@code docs/internals/jepsen.md} describes the
  * events that each one reads.
  */
 public interface Checker {

@@ -18,7 +18,7 @@ public final class JsonFields {
                 && element.getAsJsonPrimitive().isNumber();
     }
 
-    static boolean isText(@Nullable JsonElement element) {
+    public static boolean isText(@Nullable JsonElement element) {
         return element != null
                 && element.isJsonPrimitive()
                 && element.getAsJsonPrimitive().isString();
@@ -30,7 +30,7 @@ public final class JsonFields {
     }
 
     /** Returns the element as a string, or null if it is not one. */
-    static @Nullable String asText(@Nullable JsonElement element) {
+    public static @Nullable String asText(@Nullable JsonElement element) {
         return element != null && isText(element) ? element.getAsString() : null;
     }
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * Rewrites a fault test's history (its log of client invocations and completions) so that all attempts with the same
  * request id (the event detail {@code idem}) form one operation, which checkers can treat as taking effect once. The
  * operation begins with the first attempt and completes with the first success. It fails only if all attempts failed,
- * and otherwise its outcome is unknown. {@link ExactlyOnceChecker} separately checks that it took effect only once.
+ * and otherwise its outcome is unknown. {@code ExactlyOnceChecker} separately checks that it took effect only once.
  */
 public final class RetryMerger {
     /**

@@ -1,6 +1,6 @@
 /**
- * Checkers that verify a recorded history of operations, used after fault tests and by {@code omnirelay jepsen check}.
- * They do not depend on clusters or clients.
+ * The interface, verdicts and helpers that all checkers share. The checkers are in the subpackages. They verify a
+ * recorded history after a fault test or in {@code omnirelay jepsen check}, and do not depend on clusters or clients.
  *
  * <p>A verdict is valid or invalid only if that is proved. It is unknown if the search exceeds its budget, or if the
  * history has an operation that the model does not support.

@@ -2,7 +2,7 @@ package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
-import io.meshkit.jepsen.checker.DiskToleranceChecker;
+import io.meshkit.jepsen.checker.registry.DiskToleranceChecker;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.BitFlip;
 import io.meshkit.process.Poller;

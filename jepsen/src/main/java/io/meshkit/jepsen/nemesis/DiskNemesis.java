@@ -1,7 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
 import com.google.gson.JsonObject;
-import io.meshkit.jepsen.checker.DiskToleranceChecker;
+import io.meshkit.jepsen.checker.registry.DiskToleranceChecker;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.TearingDisk;

@@ -9,7 +9,7 @@ import java.util.SequencedMap;
  * The parameters of a fault test's run. The component names are JSON keys in {@code test.json}.
  *
  * @param name used in headings and as the name of the JUnit suite
- * @param workloads the workloads' names, as listed in {@link io.meshkit.jepsen.checker.Checkers}
+ * @param workloads the workloads' names, as listed in {@link io.meshkit.jepsen.checker.suite.Checkers}
  * @param nemeses the requested faults, for example {@code partition:leader}
  * @param nodes the ids of the nodes
  * @param timeLimitSeconds the duration of the load, or 0 if it has another limit

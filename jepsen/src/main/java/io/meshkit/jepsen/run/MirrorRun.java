@@ -3,7 +3,7 @@ package io.meshkit.jepsen.run;
 import com.google.gson.JsonPrimitive;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.TransportMode;
-import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.cluster.Distribution;
 import io.meshkit.jepsen.history.EventType;

@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.run;
 
-import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.jepsen.client.Transports;
 import io.meshkit.jepsen.cluster.Distribution;

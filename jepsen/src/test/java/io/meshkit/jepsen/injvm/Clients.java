@@ -13,7 +13,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.Queries;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.query.QueryResult;
-import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.client.Outcome;
 import io.meshkit.jepsen.generator.KeyChooser;

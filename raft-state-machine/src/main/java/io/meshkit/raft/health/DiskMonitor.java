@@ -1,4 +1,6 @@
 package io.meshkit.raft.health;
+import io.meshkit.raft.DiskReport;
+import io.meshkit.raft.DiskStatus;
 
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;

@@ -37,7 +37,7 @@ final class AuxiliaryFiles {
     /** Rebuilds what it can. A file that stays damaged is reported when it is read. */
     static void rebuild(Path directory) throws StartupException, IOException {
         restore(directory, Identity.FILE, Identity::read);
-        restore(directory, Incarnations.FILE, Incarnations::read);
+        restore(directory, StartsFile.HISTORY_FILE, StartsFile::readHistory);
         try {
             KnownIncarnations.read(directory);
         } catch (CorruptionException e) {

@@ -91,10 +91,10 @@ public final class DataDirectory implements AutoCloseable {
      * detect an old copy of the directory. Must be called before the member takes part in Raft.
      */
     synchronized Incarnations recordStart() throws IOException {
-        Incarnations startHistory = Incarnations.read(config.directory()).withStart(new SecureRandom().nextLong());
-        startHistory.write(config.directory());
+        Incarnations startHistory = StartsFile.readHistory(config.directory()).withStart(new SecureRandom().nextLong());
+        StartsFile.writeHistory(config.directory(), startHistory);
         Path spare = AuxiliaryFiles.spareDirectory(config.directory());
-        startHistory.write(spare);
+        StartsFile.writeHistory(spare, startHistory);
         identity().write(spare);
         return startHistory;
     }
@@ -218,7 +218,7 @@ public final class DataDirectory implements AutoCloseable {
             // The file was valid when this process opened the directory, so it has been damaged since.
             throw new CorruptionException(directory.resolve(Identity.FILE), e.reason(), e);
         }
-        Incarnations.read(directory);
+        StartsFile.readHistory(directory);
         KnownIncarnations.read(directory);
         TermVoteFile.verify(config);
     }
@@ -248,7 +248,7 @@ public final class DataDirectory implements AutoCloseable {
             if (isDamaged) {
                 copies.finishMoveAside();
             }
-            Incarnations.empty(removalIndex).write(config.directory());
+            StartsFile.writeHistory(config.directory(), Incarnations.empty(removalIndex));
             format(config, Identity.Phase.LOST, Identity.Phase.RETURNING);
         }
     }

@@ -54,7 +54,7 @@ public final class RecoveredDirectory {
         // A start history is the record of a member's starts, which members compare to detect outdated directories.
         // Restart this member's and the others' at this index, so that any directory from before the recovery is
         // rejected.
-        Incarnations.empty(index).write(directory);
+        StartsFile.writeHistory(directory, Incarnations.empty(index));
         KnownIncarnations.read(directory)
                 .recordReset(
                         index,
@@ -172,7 +172,7 @@ public final class RecoveredDirectory {
     /** Returns true if the start history (the file {@code starts}) predates one of the directory's recoveries. */
     private static boolean hasPreRecoveryStartHistory(Path directory) throws IOException {
         try {
-            Incarnations startHistory = Incarnations.read(directory);
+            Incarnations startHistory = StartsFile.readHistory(directory);
             return startHistory.count() > 0
                     && recoveryMarkerIndexes(directory).stream().anyMatch(index -> index > startHistory.removalIndex());
         } catch (CorruptionException e) {

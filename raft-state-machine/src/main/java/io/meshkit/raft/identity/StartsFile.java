@@ -1,4 +1,7 @@
 package io.meshkit.raft.identity;
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import io.meshkit.raft.Incarnations;
 
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
@@ -19,17 +22,48 @@ import java.util.List;
  * them is from an earlier release and is accepted.
  */
 public final class StartsFile {
+    static final String HISTORY_FILE = "starts";
+
     /** A separator, the bits of the checksum, and the line break. */
     private static final int SUFFIX_LENGTH = 1 + Integer.SIZE + 1;
 
     private StartsFile() {}
 
     /**
+     * Reads the directory's start history, which is empty if the file is missing (older releases write none).
+     *
+     * @throws CorruptionException if the file is damaged
+     */
+    public static Incarnations readHistory(Path directory) throws IOException {
+        Path file = directory.resolve(HISTORY_FILE);
+        if (!Files.exists(file)) {
+            return Incarnations.empty(0);
+        }
+        try {
+            String[] fields = String.join("\n", read(file)).split(" ", -1);
+            List<Long> ids = new ArrayList<>();
+            for (int i = 2; i < fields.length; i++) {
+                ids.add(Long.parseUnsignedLong(fields[i], 16));
+            }
+            return new Incarnations(Long.parseLong(fields[0]), Long.parseLong(fields[1]), ids);
+        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+            throw new CorruptionException(file, "it cannot be parsed", e);
+        }
+    }
+
+    /** Writes the history durably, as one line: the removal index, the count and the ids in hex. */
+    public static void writeHistory(Path directory, Incarnations history) throws IOException {
+        String hexIds = history.ids().stream().map(id -> " " + Long.toHexString(id)).collect(Collectors.joining());
+        write(directory.resolve(HISTORY_FILE), List.of(history.removalIndex() + " " + history.count() + hexIds));
+    }
+
+
+    /**
      * Returns the file's lines.
      *
      * @throws CorruptionException if it is incomplete or does not match its checksum
      */
-    public static List<String> read(Path file) throws IOException {
+    static List<String> read(Path file) throws IOException {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         // No trace of a white-space checksum: an earlier release wrote the file.
         if (text.equals(text.stripTrailing() + "\n") && text.indexOf('\t') < 0 && !text.contains("  ")) {
@@ -43,7 +77,7 @@ public final class StartsFile {
     }
 
     /** Replaces the file atomically and durably. */
-    public static void write(Path file, List<String> lines) throws IOException {
+    static void write(Path file, List<String> lines) throws IOException {
         DurableFiles.replace(file, withChecksum(String.join("\n", lines)));
     }
 

@@ -1,4 +1,5 @@
 package io.meshkit.raft.health;
+import io.meshkit.raft.DiskReport;
 
 import io.meshkit.raft.FollowerProgress;
 import io.meshkit.raft.NodeId;

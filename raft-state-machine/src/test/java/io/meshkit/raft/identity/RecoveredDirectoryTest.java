@@ -129,8 +129,8 @@ class RecoveredDirectoryTest {
     void formerKnowledge_acceptsRecoveredMembers_andRecoveredMembersRefuseFormerData() throws Exception {
         Path former = former();
         Path recovered = recovered(1_000);
-        Incarnations formerStarts = Incarnations.read(former);
-        Incarnations newStarts = Incarnations.read(recovered).withStart(5);
+        Incarnations formerStarts = StartsFile.readHistory(former);
+        Incarnations newStarts = StartsFile.readHistory(recovered).withStart(5);
         KnownIncarnations formerKnowledge = KnownIncarnations.read(former);
         assertThat(formerKnowledge.checkAndRecord(OTHER, formerStarts)).isEmpty();
 

@@ -23,8 +23,8 @@ class StartsFileTest {
 
     @Test
     void everyChangedByteOfStarts_isCorruption() throws IOException {
-        STARTS.write(directory);
-        assertEveryChangeIsFound(directory.resolve("starts"), () -> Incarnations.read(directory));
+        StartsFile.writeHistory(directory, STARTS);
+        assertEveryChangeIsFound(directory.resolve("starts"), () -> StartsFile.readHistory(directory));
     }
 
     @Test
@@ -57,7 +57,7 @@ class StartsFileTest {
         Files.writeString(directory.resolve("starts"), "7 2 a1 fffffffffffffffe\n");
         Path file = Files.writeString(directory.resolve("known-starts"), "node-2 7 2 fffffffffffffffe\n");
 
-        assertThat(Incarnations.read(directory)).isEqualTo(STARTS);
+        assertThat(StartsFile.readHistory(directory)).isEqualTo(STARTS);
         KnownIncarnations known = KnownIncarnations.read(directory);
         assertThat(known.checkAndRecord(MEMBER, Incarnations.empty(7).withStart(0xa1)))
                 .isPresent();
@@ -70,7 +70,7 @@ class StartsFileTest {
     /** Earlier releases strip {@code starts}, and read the first four fields of each line of {@code known-starts}. */
     @Test
     void earlierRelease_findsTheFieldsThatItExpects() throws IOException {
-        STARTS.write(directory);
+        StartsFile.writeHistory(directory, STARTS);
         assertThat(KnownIncarnations.read(directory).checkAndRecord(MEMBER, STARTS))
                 .isEmpty();
 

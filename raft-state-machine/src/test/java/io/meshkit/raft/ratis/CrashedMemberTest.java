@@ -3,7 +3,7 @@ package io.meshkit.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meshkit.raft.LostData;
+import io.meshkit.raft.identity.LostData;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;

@@ -1,10 +1,11 @@
 package io.meshkit.raft.ratis;
+import io.meshkit.raft.identity.StartsFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.raft.Incarnations;
-import io.meshkit.raft.LostData;
+import io.meshkit.raft.identity.LostData;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
@@ -160,7 +161,7 @@ class LostDataTest {
                     .hasValueSatisfying(text -> assertThat(text).contains("2 of 3 voting members", "quorum recover"));
 
             // Its disk was only not mounted.
-            remaining.handleGreeting(roles.third(), Incarnations.read(quorum.directory(roles.third())));
+            remaining.handleGreeting(roles.third(), StartsFile.readHistory(quorum.directory(roles.third())));
             assertThat(remaining.problemDescription()).isEmpty();
         }
     }
@@ -230,7 +231,7 @@ class LostDataTest {
     private static void awaitKnown(TestQuorum quorum, NodeId by, NodeId member) {
         Await.until(by + " to know " + member, () -> {
             try {
-                Incarnations shown = Incarnations.read(quorum.directory(member));
+                Incarnations shown = StartsFile.readHistory(quorum.directory(member));
                 String known = Files.readString(quorum.directory(by).resolve("known-starts"));
                 return known.contains(member + " 0 " + shown.count() + " "
                         + Long.toHexString(shown.ids().getLast()));

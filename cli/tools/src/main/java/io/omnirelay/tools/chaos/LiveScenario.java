@@ -7,7 +7,7 @@ import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_UNKNOWN;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryWriter;
 import io.meshkit.jepsen.report.Fault;

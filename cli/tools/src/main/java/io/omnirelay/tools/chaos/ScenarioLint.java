@@ -3,7 +3,7 @@ package io.omnirelay.tools.chaos;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.ExperimentPlans;
 import io.meshkit.jepsen.checker.Checker;
-import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.nemesis.Nemeses;
 import io.meshkit.jepsen.run.RunCommand;
 import io.meshkit.v1.Scenario;

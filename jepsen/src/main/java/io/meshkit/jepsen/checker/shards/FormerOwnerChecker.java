@@ -7,7 +7,7 @@ import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
 import io.meshkit.jepsen.checker.Judgement;
-import io.meshkit.jepsen.checker.RevisionOrderChecker;
+import io.meshkit.jepsen.checker.registry.RevisionOrderChecker;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,10 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.JsonFields;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.RetryMerger;
 
 import com.google.gson.JsonElement;
 import io.meshkit.jepsen.history.History;
@@ -16,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * grow with each new holder, and are called tokens here. For each key, a token must never have two holders, tokens must
  * only grow, and a write that carries an old token must be rejected once a newer token has been granted or used.
  */
-final class FencingChecker implements Checker {
+public final class FencingChecker implements Checker {
     private static final String GRANTS = "grants";
 
     private final String name;
@@ -32,11 +38,11 @@ final class FencingChecker implements Checker {
         this.fencedWriteOperations = fencedWriteOperations;
     }
 
-    static FencingChecker ofLocks() {
+    public static FencingChecker ofLocks() {
         return new FencingChecker("fencing", "token", Set.of("lock-acquire", "lock-renew"), Set.of("lock-write"));
     }
 
-    static FencingChecker ofShards() {
+    public static FencingChecker ofShards() {
         return new FencingChecker(
                 "one-owner-per-epoch", "epoch", Set.of("shard-assign", "shard-read"), Set.of("shard-write"));
     }

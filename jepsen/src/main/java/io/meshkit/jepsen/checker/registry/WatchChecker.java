@@ -1,4 +1,7 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
 
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
@@ -10,7 +13,7 @@ import java.util.TreeMap;
  * completely, in order and exactly once, even across reconnects, unless it reports compaction. A bookmark (a progress
  * notification) must not be ahead of the delivered changes.
  */
-final class WatchChecker implements Checker {
+public final class WatchChecker implements Checker {
     static final String EVENTS = "watch events";
     private static final String WATCH_PROCESS_PREFIX = "watch-";
 

@@ -1,4 +1,8 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.JsonFields;
+import io.meshkit.jepsen.checker.Judgement;
 
 import com.google.gson.JsonObject;
 import io.meshkit.jepsen.history.Event;
@@ -15,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The applications record failures, losses and long waits as {@code client-*} events, and the fault injector (the
  * nemesis) records the elections.
  */
-final class AvailabilityChecker implements Checker {
+public final class AvailabilityChecker implements Checker {
     private static final long WAIT_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
     private static final long ELECTION_ALLOWANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final String CALLS = "calls";

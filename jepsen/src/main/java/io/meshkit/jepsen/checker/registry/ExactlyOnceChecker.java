@@ -1,4 +1,8 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
 
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
@@ -13,7 +17,7 @@ import java.util.TreeMap;
  * exactly once if any attempt reported a change, and never if all were rejected. An acknowledged attempt must also
  * report the revision (the detail {@code rev}) that the audit log has for the request.
  */
-final class ExactlyOnceChecker implements Checker {
+public final class ExactlyOnceChecker implements Checker {
     private static final String REQUESTS = "request ids";
 
     @Override

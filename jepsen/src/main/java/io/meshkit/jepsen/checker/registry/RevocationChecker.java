@@ -1,4 +1,8 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
 
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
@@ -20,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * therefore decides whether and when such a grant was applied. The event details {@code rev} and {@code idem} are the
  * revision and the request id.
  */
-final class RevocationChecker implements Checker {
+public final class RevocationChecker implements Checker {
     /** The name of the counter of successful calls. The verdict is VALID only if it is not zero. */
     private static final String ACCEPTED_CALLS = "uses let in";
     /** The errors for a revoked permission and for a revoked credential. */

@@ -1,4 +1,6 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.JsonFields;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;

@@ -1,4 +1,19 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.suite;
+import io.meshkit.jepsen.checker.registry.AuditLogChecker;
+import io.meshkit.jepsen.checker.registry.AvailabilityChecker;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.registry.ClusterFailoverChecker;
+import io.meshkit.jepsen.checker.registry.DiskToleranceChecker;
+import io.meshkit.jepsen.checker.registry.ExactlyOnceChecker;
+import io.meshkit.jepsen.checker.registry.FencingChecker;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.registry.LeaseChecker;
+import io.meshkit.jepsen.checker.registry.MutualExclusionChecker;
+import io.meshkit.jepsen.checker.registry.RevisionOrderChecker;
+import io.meshkit.jepsen.checker.registry.RevocationChecker;
+import io.meshkit.jepsen.checker.SearchBudget;
+import io.meshkit.jepsen.checker.registry.StateHashChecker;
+import io.meshkit.jepsen.checker.registry.WatchChecker;
 
 import io.meshkit.jepsen.checker.linearizability.RegisterChecker;
 import io.meshkit.jepsen.checker.regions.FailoverEpochChecker;

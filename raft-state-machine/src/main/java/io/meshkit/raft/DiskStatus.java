@@ -1,6 +1,5 @@
-package io.meshkit.raft.health;
+package io.meshkit.raft;
 
-import io.meshkit.raft.NodeId;
 import java.util.Map;
 
 /**

@@ -1,4 +1,9 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.JsonFields;
+import io.meshkit.jepsen.checker.Judgement;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -18,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * revision. Each log must have no gaps and agree with the others, replaying it must yield that node's final state, and
  * every change that was acknowledged to a client must appear in it.
  */
-final class AuditLogChecker implements Checker {
+public final class AuditLogChecker implements Checker {
     /** The counter of checked rows. If it stays 0, the verdict is UNKNOWN rather than VALID. */
     private static final String ROWS = "audit rows";
 

@@ -1,4 +1,10 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.EventFormatter;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.JsonFields;
+import io.meshkit.jepsen.checker.Judgement;
 
 import com.google.gson.JsonObject;
 import io.meshkit.jepsen.history.Event;

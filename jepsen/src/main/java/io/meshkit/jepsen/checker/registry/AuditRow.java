@@ -1,4 +1,5 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.JsonFields;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;

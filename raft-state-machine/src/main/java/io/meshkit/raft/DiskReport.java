@@ -1,4 +1,4 @@
-package io.meshkit.raft.health;
+package io.meshkit.raft;
 
 /**
  * The health of one member's disk. Members exchange these reports so that Raft leadership can move away from a slow or

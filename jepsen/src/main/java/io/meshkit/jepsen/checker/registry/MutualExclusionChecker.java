@@ -1,4 +1,9 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.RetryMerger;
 
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
@@ -16,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A client may rely on the lock from the response that granted it until it begins to release it, or until one TTL
  * after it sent its last successful request. These spans must not overlap for different holders.
  */
-final class MutualExclusionChecker implements Checker {
+public final class MutualExclusionChecker implements Checker {
     private static final String SPANS = "spans of holding";
 
     /** A period in which a client may rely on the lock. It includes {@code fromNanos} and excludes {@code toNanos}. */

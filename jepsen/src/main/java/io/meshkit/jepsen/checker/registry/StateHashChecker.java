@@ -1,4 +1,8 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.JsonFields;
+import io.meshkit.jepsen.checker.Judgement;
 
 import com.google.gson.JsonObject;
 import io.meshkit.jepsen.history.Event;
@@ -10,7 +14,7 @@ import java.util.TreeMap;
  * Checks that the replicas did not diverge in a fault test: nodes that ended at the same revision must have reported
  * the same hashes of their state and their audit log.
  */
-final class StateHashChecker implements Checker {
+public final class StateHashChecker implements Checker {
     private static final String COMPARISONS = "hashes compared";
 
     @Override

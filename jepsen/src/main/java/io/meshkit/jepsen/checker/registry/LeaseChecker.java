@@ -1,4 +1,8 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
 
 import com.google.gson.JsonElement;
 import io.meshkit.jepsen.history.History;
@@ -14,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * lease exists until one TTL after the request was sent. No later read or keep-alive may find it gone before then,
  * unless a revocation may have been applied.
  */
-final class LeaseChecker implements Checker {
+public final class LeaseChecker implements Checker {
     private static final String OBSERVATIONS = "looks at leases";
     private static final Set<String> EXPIRED_ERROR_CODES = Set.of("LEASE_EXPIRED", "NOT_FOUND");
 

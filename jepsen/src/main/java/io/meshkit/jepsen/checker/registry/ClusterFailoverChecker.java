@@ -1,4 +1,8 @@
-package io.meshkit.jepsen.checker;
+package io.meshkit.jepsen.checker.registry;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonPrimitive;
@@ -13,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each operation returns a list: {@code clusters-keepalive} the clusters that it kept alive, {@code clusters-read}
  * the active ones, and {@code clusters-audit} the audit entries of failovers.
  */
-final class ClusterFailoverChecker implements Checker {
+public final class ClusterFailoverChecker implements Checker {
     private static final String READS = "reads of the active cluster";
     private static final JsonPrimitive MAIN = new JsonPrimitive("main");
 
