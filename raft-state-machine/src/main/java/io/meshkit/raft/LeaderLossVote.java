@@ -9,4 +9,7 @@ package io.meshkit.raft;
  * @param logTerm the term of the last entry in the member's own log, or −1 if the log is empty
  * @param logIndex the index of that entry
  */
-public record LeaderLossVote(boolean leaderDead, long logTerm, long logIndex) {}
+public record LeaderLossVote(boolean leaderDead, long logTerm, long logIndex) {
+    /** The answer of a member that does not take part in early elections. */
+    public static final LeaderLossVote NOT_SUSPECTED = new LeaderLossVote(false, -1, -1);
+}

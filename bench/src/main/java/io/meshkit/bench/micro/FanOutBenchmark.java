@@ -35,6 +35,7 @@ import org.openjdk.jmh.infra.Blackhole;
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @SuppressWarnings("NullAway.Init") // Set up by JMH.
 public class FanOutBenchmark {
+    private static final long RESUME_REVISION = 1;
     private static final String CHANGED_NAMESPACE = "bench";
     private static final byte[] NO_POSITION = new byte[0];
 
@@ -91,8 +92,7 @@ public class FanOutBenchmark {
         for (int i = 0; i < watchers; i++) {
             WatchFilter filter = matchingFilters.get(i);
             if (filter.mayMatch(topics) && filter.eventOf(change) != WatchEventType.WATCH_EVENT_TYPE_UNSPECIFIED) {
-                // Creates the token with which this watcher could resume after revision 1.
-                sink.consume(tokens.sign(PositionTokens.Purpose.RESUME, 1, filterHashes.get(i), NO_POSITION));
+                sink.consume(tokens.sign(PositionTokens.Purpose.RESUME, RESUME_REVISION, filterHashes.get(i), NO_POSITION));
             }
         }
     }

@@ -44,6 +44,8 @@ import org.openjdk.jmh.annotations.TearDown;
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 @SuppressWarnings("NullAway.Init") // Set up by JMH.
 public class RebalanceBenchmark {
+    private static final long NOW_MS = 1;
+    private static final long NEVER_FOUND_UNEVEN = 0;
     private static final String NAMESPACE = "orders";
     private static final int WORKERS = 1_000;
     private static final int WORKERS_WITH_SHARDS = 900;
@@ -127,7 +129,6 @@ public class RebalanceBenchmark {
      */
     @Benchmark
     public Rebalancing.NextAction look() {
-        // Evaluates at time 1 ms. The 0 means that no earlier check has found the load uneven.
-        return Rebalancing.next(store, NAMESPACE, 1, 0);
+        return Rebalancing.next(store, NAMESPACE, NOW_MS, NEVER_FOUND_UNEVEN);
     }
 }

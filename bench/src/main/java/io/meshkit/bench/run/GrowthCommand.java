@@ -166,7 +166,7 @@ public final class GrowthCommand implements Callable<Integer> {
                 throw new IllegalStateException("no watchers are to be measured");
             };
         }
-        TargetNode watchedNode = options.resolveNode(runningQuorum, node, "watchers need");
+        TargetNode watchedNode = options.resolveNode(runningQuorum, node);
         // Measures one round, with no stalled watchers and one change per transaction.
         return (count, datasets) -> new WatchFanOut(client, SETTINGS, datasets, watchedNode)
                 .run(count, 0, new WatchFanOut.WriteLoad(plan.rate(), 1), 1, plan.warmup(), plan.duration());

@@ -117,14 +117,12 @@ final class OptionValues {
      * Returns the address and credentials of the node that {@code --node} names, by default the first node.
      *
      * @param quorum the running registry cluster, as described by its client configuration file
-     * @param requiredBy completes the error message "FILE names no ca or no tokenFile, which …", for example with
-     *     "watchers need"
      */
-    TargetNode resolveNode(RunningQuorum quorum, @Nullable String name, String requiredBy) throws IOException {
+    TargetNode resolveNode(RunningQuorum quorum, @Nullable String name) throws IOException {
         Path ca = quorum.context().ca();
         Path tokenFile = quorum.context().tokenFile();
         if (ca == null || tokenFile == null) {
-            throw invalidOption("--context", quorum.file() + " names no ca or no tokenFile, which " + requiredBy);
+            throw invalidOption("--context", quorum.file() + " must set both ca and tokenFile for this benchmark");
         }
         String caPem = Files.readString(ca);
         String token = Files.readString(tokenFile).strip();

@@ -305,8 +305,7 @@ public final class RunCommand implements Callable<Integer> {
         String name = "meshkit/" + runningQuorum.transport().label();
         try (Driver driver = new MeshKitDriver(runningQuorum.client(SETTINGS), SETTINGS, dataset)) {
             results.setDescription(name, "the quorum " + runningQuorum.context().clusterId());
-            // true: this target writes the benchmark's keys before the first round.
-            Runner runner = new Runner(plan, List.of(new Target(name, driver, environment.nodes(), true)), progress);
+            Runner runner = new Runner(plan, List.of(Target.writingKeys(name, driver, environment.nodes())), progress);
             try {
                 runner.loadKeys();
                 runner.run(results, file);

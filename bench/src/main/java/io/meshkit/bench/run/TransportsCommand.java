@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
         description = "Compares the transports of a node in one run: the same unary call (one shard, read locally) by"
                 + " each of them in turn, one connection each, under a closed loop. Prints ratios to the first.")
 public final class TransportsCommand implements Callable<Integer> {
+    private static final int FIRST_KEY = 0;
     private static final String RESULTS_FILE = "transports.json";
     /** The maximum number of calls in flight. */
     private static final int OUTSTANDING_MAX = 256;
@@ -97,8 +98,7 @@ public final class TransportsCommand implements Callable<Integer> {
         Duration duration = options.duration("--duration", measurement.duration);
         Duration warmup = options.duration("--warmup", measurement.warmup);
         RunningQuorum runningQuorum = RunningQuorum.find(quorum.context);
-        // The last argument ends the error message that appears if client.yaml lacks a CA or a token.
-        TargetNode target = options.resolveNode(runningQuorum, node, "every transport needs");
+        TargetNode target = options.resolveNode(runningQuorum, node);
         Dataset dataset = Dataset.of(RoundOptions.NAMESPACE, roundOptions.keys, measurement.valueBytes);
         Progress progress = options.progress();
         loadKeys(runningQuorum, dataset, progress);
@@ -141,8 +141,7 @@ public final class TransportsCommand implements Callable<Integer> {
         MeshKitClient client = quorum.context().toBuilder().settings(SETTINGS).build();
         try (Driver driver = new MeshKitDriver(client, SETTINGS, dataset)) {
             progress.print("writing %d keys", dataset.keys());
-            // Writes all keys from index 0 on. Stamps supplies the numbers that make each written value unique.
-            KeyLoader.writeKeys(driver, 0, dataset.keys(), new Stamps(), progress.counter(dataset.keys()));
+            KeyLoader.writeKeys(driver, FIRST_KEY, dataset.keys(), new Stamps(), progress.counter(dataset.keys()));
         }
     }
 }

@@ -147,8 +147,7 @@ public final class WatchCommand implements Callable<Integer> {
         Duration duration = options.duration("--duration", measurement.duration);
         Duration warmup = options.duration("--warmup", measurement.warmup);
         RunningQuorum runningQuorum = RunningQuorum.find(quorum.context);
-        // The last argument ends the error message that appears if client.yaml lacks a CA or a token.
-        TargetNode watchedNode = options.resolveNode(runningQuorum, node, "watchers need");
+        TargetNode watchedNode = options.resolveNode(runningQuorum, node);
         SampleFile file = SampleFile.inDirectory(out, RESULTS_FILE);
         List<WatchSample> watchSamples = new ArrayList<>();
         List<PagingSample> pagingSamples = new ArrayList<>();

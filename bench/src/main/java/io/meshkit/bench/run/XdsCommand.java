@@ -100,8 +100,7 @@ public final class XdsCommand implements Callable<Integer> {
         int changes = Math.clamp(
                 options.duration("--duration", duration).toMillis() * rate / 1_000, 1, XdsFanOut.CHANGES_MAX);
         RunningQuorum runningQuorum = RunningQuorum.find(quorum.context);
-        // "streams need" ends the error message if client.yaml lacks a CA or a token: "..., which streams need".
-        TargetNode target = options.resolveNode(runningQuorum, node, "streams need");
+        TargetNode target = options.resolveNode(runningQuorum, node);
         SampleFile file = SampleFile.inDirectory(out, "xds.json");
         List<XdsSample> samples = new ArrayList<>();
         try (MeshKitClient client = runningQuorum.client(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)));

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * commands such as {@code ip} and {@code mount}. Thread-safe.
  */
 public final class Commands {
+    public static final String NO_INPUT = "";
+
     /** The time after which a system command is considered hung. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -42,7 +44,7 @@ public final class Commands {
 
     /** Runs a command that must succeed, and returns its output. */
     public static String run(String... command) throws IOException {
-        return run(List.of(command), "");
+        return run(List.of(command), NO_INPUT);
     }
 
     /**

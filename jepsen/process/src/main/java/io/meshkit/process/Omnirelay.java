@@ -69,8 +69,7 @@ public record Omnirelay(List<String> prefix, Map<String, String> environment) {
 
     /** Runs a command that may fail. */
     public Commands.Outcome tryRun(String... arguments) throws InterruptedIOException {
-        // The empty string is the command's standard input.
-        return Commands.tryRun(builder(arguments), "", COMMAND_TIMEOUT);
+        return Commands.tryRun(builder(arguments), Commands.NO_INPUT, COMMAND_TIMEOUT);
     }
 
     /** Starts a command in the background, and appends its output to a file. */

@@ -12,9 +12,11 @@ public final class Outcome {
 
     /** Returns FAIL for a read, or if the registry reported that nothing was applied, and otherwise INFO. */
     public static EventType classify(Throwable failure, boolean readOnly) {
-        if (readOnly) {
-            return EventType.FAIL;
-        }
+        return readOnly ? EventType.FAIL : classifyWrite(failure);
+    }
+
+    /** Returns FAIL if the write was certainly not applied, and otherwise INFO. */
+    public static EventType classifyWrite(Throwable failure) {
         if (failure instanceof RegistryException registryError) {
             return switch (registryError.detail().getApplied()) {
                 case APPLIED_NO -> EventType.FAIL;

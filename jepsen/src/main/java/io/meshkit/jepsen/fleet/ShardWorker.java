@@ -241,7 +241,6 @@ public final class ShardWorker implements ShardHandler {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         JsonObject errorDetails = new JsonObject();
         errorDetails.addProperty("error", Outcome.errorName(cause));
-        // Classifies the write (false: not a read) as FAIL if it certainly had no effect, and otherwise as INFO.
-        return new Completion(Outcome.classify(cause, false), writtenValue, errorDetails);
+        return new Completion(Outcome.classifyWrite(cause), writtenValue, errorDetails);
     }
 }

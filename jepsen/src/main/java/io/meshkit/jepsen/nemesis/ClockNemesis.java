@@ -83,7 +83,7 @@ final class ClockNemesis implements Nemesis {
         }
         int offsetSeconds = offsetsSeconds.get(context.random().nextInt(offsetsSeconds.size()));
         clock.setOffset(offsetSeconds);
-        // The lambda runs later to heal the fault. It returns the evidence, where 0 means that the fault had no effect.
+        // The lambda runs later to heal the fault.
         return Evidence.injection(node.id() + " by " + offsetSeconds + " s", () -> {
             long reportedOffset = reportedOffsetSeconds(context, node);
             clock.setOffset(0);

@@ -69,7 +69,6 @@ final class DiskLowNemesis implements Nemesis {
             boolean lowDiskReported = awaitDiskLowStatus(context.cluster(), node, true);
             disk.freeSpace();
             boolean lowDiskCleared = awaitDiskLowStatus(context.cluster(), node, false);
-            // 1 if the node reported a low disk and stopped reporting it once space was freed.
             evidence.put("says that its disk is low, and no more", lowDiskReported && lowDiskCleared ? 1L : 0L);
             return evidence;
         });

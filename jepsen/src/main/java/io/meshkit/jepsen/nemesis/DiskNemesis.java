@@ -105,7 +105,7 @@ final class DiskNemesis implements Nemesis {
         if (!context.cluster().isReady(context.cluster().awaitReady(READY_TIMEOUT))) {
             isActive = false;
             isComplete = true;
-            return Evidence.injection("no member", () -> Evidence.of("not injected: not every member was ready", 0));
+            return Evidence.injection("no member", () -> Evidence.noEffect("not injected: not every member was ready"));
         }
         boolean targetsLeader = leaderIsNext;
         Node victim = pickVictim(context, targetsLeader);

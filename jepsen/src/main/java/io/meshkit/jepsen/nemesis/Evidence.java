@@ -48,6 +48,11 @@ final class Evidence {
         };
     }
 
+    /** Returns the evidence of a fault that did not take effect. */
+    static SequencedMap<String, Long> noEffect(String reason) {
+        return of(reason, 0);
+    }
+
     /** Returns evidence with one counter, to which the caller may add more. */
     static SequencedMap<String, Long> of(String counter, long count) {
         SequencedMap<String, Long> evidence = new LinkedHashMap<>();

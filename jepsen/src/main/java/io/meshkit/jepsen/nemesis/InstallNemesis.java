@@ -196,9 +196,8 @@ record InstallNemesis() implements Nemesis {
     /** Returns positive evidence only if the follower installed a checkpoint and the leader changed. */
     private static SequencedMap<String, Long> evidence(boolean fetched, boolean leaderChanged) {
         if (!fetched || !leaderChanged) {
-            // A count of 0 reports that the fault did not take effect, and the text says why.
-            return Evidence.of(
-                    (fetched ? "" : "no checkpoint taken over; ") + (leaderChanged ? "" : "nobody else leads"), 0);
+            return Evidence.noEffect(
+                    (fetched ? "" : "no checkpoint taken over; ") + (leaderChanged ? "" : "nobody else leads"));
         }
         SequencedMap<String, Long> evidence = new LinkedHashMap<>();
         evidence.put("checkpoint taken over", 1L);

@@ -178,7 +178,7 @@ final class MemberNemesis implements Nemesis {
 
         /** Returns no positive evidence, which makes the run invalid. */
         private SequencedMap<String, Long> failureEvidence() {
-            return Evidence.of("gave up: " + membership.lastError(), 0);
+            return Evidence.noEffect("gave up: " + membership.lastError());
         }
 
         private static Injection injection(

@@ -85,8 +85,7 @@ final class PlanNemesis implements Nemesis {
             }
             Thread.sleep(POLL_INTERVAL_MS);
         }
-        // No plan reached an untested state in time, so report that the fault took effect 0 times.
-        return Evidence.injection("none", () -> Evidence.of("plans in a state that is left: " + untestedStates, 0));
+        return Evidence.injection("none", () -> Evidence.noEffect("plans in a state that is left: " + untestedStates));
     }
 
     /** Returns an untested state that some current plan is in, or null if there is none. */

@@ -47,7 +47,7 @@ final class PowerNemesis implements Nemesis {
         node.expectExit();
         disk.cutPower();
         node.kill();
-        // The lambda runs later to heal the fault. It returns the evidence, where 0 means that the fault had no effect.
+        // The lambda runs later to heal the fault.
         return Evidence.injection(node.id(), () -> {
             boolean unsyncedFileLost = disk.restorePower();
             node.start();

@@ -41,10 +41,10 @@ record RollbackNemesis() implements Nemesis {
             node.resume();
         }
         long indexAtCopy = lastLogIndex(context, node);
-        // The lambda runs when the fault is healed. Evidence of 0 means that the fault did not take effect.
+        // The lambda runs when the fault is healed.
         return Evidence.injection(node.id(), () -> {
             if (!context.cluster().isReady(context.cluster().awaitReady(READY_TIMEOUT))) {
-                return Evidence.of("not rolled back: not every member was up to date", 0);
+                return Evidence.noEffect("not rolled back: not every member was up to date");
             }
             long indexAtRollback = lastLogIndex(context, node);
             node.kill();

@@ -49,7 +49,7 @@ final class UpgradeNemesis implements Nemesis {
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         Cluster cluster = context.cluster();
         if (!cluster.isReady(cluster.awaitReady(READY_TIMEOUT))) {
-            return Evidence.injection("nobody", () -> Evidence.of("not every member was ready at the start", 0));
+            return Evidence.injection("nobody", () -> Evidence.noEffect("not every member was ready at the start"));
         }
         boolean isUpgrade = shouldUpgradeNext(cluster);
         Node member = pickNextNode(context, isUpgrade);
@@ -58,7 +58,7 @@ final class UpgradeNemesis implements Nemesis {
         String target = member.id() + (wasLeader ? ", the leader," : "") + (isUpgrade ? " forward" : " back");
         if (!switched) {
             isUnfinished = false; // The rollout has failed, so stop extending the load.
-            return Evidence.injection(target, () -> Evidence.of("did not become ready with the other version", 0));
+            return Evidence.injection(target, () -> Evidence.noEffect("did not become ready with the other version"));
         }
         versionSwitches++;
         downgrades += isUpgrade ? 0 : 1;
@@ -143,10 +143,9 @@ final class UpgradeNemesis implements Nemesis {
             allSwitched &= switchVersion(cluster, member, true);
         }
         if (!allSwitched || !isRolloutComplete()) {
-            return Evidence.of(
+            return Evidence.noEffect(
                     (allSwitched ? "" : "a member could not be upgraded; ") + "under load there were only "
-                            + versionSwitches + " moves, " + downgrades + " of them back: allow more time",
-                    0);
+                            + versionSwitches + " moves, " + downgrades + " of them back: allow more time");
         }
         SequencedMap<String, Long> evidence = new LinkedHashMap<>();
         // A "move" is one node's switch of version, and "back" means a downgrade.

@@ -38,7 +38,7 @@ record WipeNemesis() implements Nemesis {
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         Node node = context.pickVictim();
         if (!context.cluster().isReady(context.cluster().awaitReady(READY_TIMEOUT))) {
-            return Evidence.injection(node.id(), () -> Evidence.of("not wiped: not every member was up to date", 0));
+            return Evidence.injection(node.id(), () -> Evidence.noEffect("not wiped: not every member was up to date"));
         }
         node.kill();
         FileTrees.deleteContents(node.data());

@@ -90,7 +90,7 @@ public final class Network implements AutoCloseable {
     private void runInNamespace(String node, String... command) throws IOException {
         List<String> fullCommand = new ArrayList<>(commandPrefix(node));
         fullCommand.addAll(List.of(command));
-        Commands.run(fullCommand, "");
+        Commands.run(fullCommand, Commands.NO_INPUT);
     }
 
     /** Returns the prefix that runs a command in the node's namespace. It execs the command, keeping the pid. */

@@ -136,9 +136,7 @@ public final class RegionWriters implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             completionDetails.addProperty("error", Outcome.errorName(e));
-            // false: not a read. The result is FAIL if the write was certainly not applied, and INFO (unknown)
-            // otherwise.
-            outcome = Outcome.classify(e, false);
+            outcome = Outcome.classifyWrite(e);
         }
         history.append(process, outcome, operationName, key, value, completionDetails);
         return outcome;

@@ -11,6 +11,8 @@ import java.util.function.LongSupplier;
  * the history. Thread-safe.
  */
 final class LeadIn {
+    private static final long NO_MINIMUM_DURATION = 0;
+
     /** After this time the test begins anyway, and fails its throughput check if the nodes are still too slow. */
     static final Duration MAX_DURATION = Duration.ofSeconds(20);
 
@@ -44,8 +46,7 @@ final class LeadIn {
     /** Runs the lead-in, and returns its duration in seconds. */
     static double run(LoadRunner load, double offeredRate) throws InterruptedException {
         LeadIn leadIn = new LeadIn(offeredRate, load::completed, System::nanoTime);
-        // The pacer's own duration is 0, so it runs only while shouldContinue returns true.
-        Pacer pacer = new Pacer(offeredRate, 0, System::nanoTime);
+        Pacer pacer = new Pacer(offeredRate, NO_MINIMUM_DURATION, System::nanoTime);
         pacer.extendWhile(leadIn::shouldContinue);
         load.run(pacer);
         return (System.nanoTime() - leadIn.startNanos) / 1e9;

@@ -108,8 +108,7 @@ final class Scenarios {
         }
         steps.add(new Step.Isolate(leader));
         for (int node : List.of(other, third)) {
-            // true: a power failure, which loses the log entries that were not synced.
-            steps.add(new Step.Crash(node, true));
+            steps.add(Step.Crash.powerFailure(node));
             steps.add(new Step.Restart(node));
         }
         steps.add(new Step.Elect(other));

@@ -16,6 +16,8 @@ import java.util.Random;
  * {@code X_ONE_IN} means that X is added with a probability of one in that number.
  */
 public final class ScheduleGenerator {
+    private static final int OLDEST_MESSAGE = 0;
+
     /** There are few nodes, clients and keys, so that steps often concern the same one. */
     static final int NODES = 3;
 
@@ -144,14 +146,13 @@ public final class ScheduleGenerator {
             return new Step.Op(
                     random.nextInt(CLIENTS), node, kinds[random.nextInt(kinds.length)], random.nextInt(KEYS));
         }
-        // Deliver one message: usually the oldest (0), and sometimes a later one, which reorders them.
+        // Deliver one message: usually the oldest, and sometimes a later one, which reorders them.
         if (roll < 46) {
-            return new Step.Deliver(random.nextInt(3) == 0 ? random.nextInt(8) : 0);
+            return new Step.Deliver(random.nextInt(3) == 0 ? random.nextInt(8) : OLDEST_MESSAGE);
         }
         if (roll < 58) {
             return new Step.Run(1 + random.nextInt(24));
         }
-        // Crash(node, true) is a power failure, which also loses unsynced log entries.
         return switch (roll) {
             case 58, 59, 60, 61, 62 -> new Step.Sync(node);
             case 63, 64, 65 -> new Step.Drop(random.nextInt(8));
@@ -159,8 +160,8 @@ public final class ScheduleGenerator {
             case 68, 69, 70 -> new Step.Retry(random.nextInt(CLIENTS), node);
             case 71, 72, 73 -> new Step.GiveUp(random.nextInt(CLIENTS));
             case 74, 75, 76 -> new Step.Elect(node);
-            case 77, 78 -> new Step.Crash(node, true);
-            case 79 -> new Step.Crash(node, false);
+            case 77, 78 -> Step.Crash.powerFailure(node);
+            case 79 -> Step.Crash.processExit(node);
             case 80, 81, 82, 83 -> new Step.Restart(node);
             case 84, 85 -> new Step.Flush(node);
             case 86, 87 -> new Step.Snapshot(node);

@@ -30,6 +30,9 @@ import java.util.function.LongFunction;
  * is created whenever the node crashes. Not thread-safe.
  */
 final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
+    private static final boolean MAY_BE_APPENDED = true;
+    private static final boolean NOT_APPENDED = false;
+    private static final long NO_RAFT_TERM = 0;
     private static final long ROUND_TIMEOUT_MS = 500;
 
     private record PendingAppend(long term, CompletableFuture<List<CommandOutcome>> outcomes) {}
@@ -101,9 +104,8 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
     void onLeadershipLost() {
         List<PendingAppend> all = new ArrayList<>(pendingAppends.values());
         pendingAppends.clear();
-        // "true" means that the entry may have reached the log.
         all.forEach(each -> each.outcomes.completeExceptionally(
-                new AppendException(AppendException.Reason.NOT_LEADER, true, new IOException("deposed"))));
+                new AppendException(AppendException.Reason.NOT_LEADER, MAY_BE_APPENDED, new IOException("deposed"))));
         proposer.packWaiting();
     }
 
@@ -142,7 +144,7 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
         CompletableFuture<List<CommandOutcome>> outcomes = new CompletableFuture<>();
         if (!node.isLeader()) {
             outcomes.completeExceptionally(
-                    new AppendException(AppendException.Reason.NOT_LEADER, false, new IOException("not leading")));
+                    new AppendException(AppendException.Reason.NOT_LEADER, NOT_APPENDED, new IOException("not leading")));
             return outcomes;
         }
         long index = node.append(new SimEntry(node.term(), entry));
@@ -178,8 +180,7 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
     public CompletableFuture<Long> currentTerm(NodeId member, long timeoutMs) {
         // A node id is "n" followed by the node's number.
         int to = Integer.parseInt(member.value().substring(1));
-        // The term is 0 because this is a separate RPC and not a Raft message.
-        return call(callId -> new SimMessage.TermRequest(node.id, to, 0, callId));
+        return call(callId -> new SimMessage.TermRequest(node.id, to, NO_RAFT_TERM, callId));
     }
 
     @Override

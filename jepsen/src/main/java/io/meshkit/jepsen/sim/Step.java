@@ -100,7 +100,15 @@ public sealed interface Step {
     record TakeOver(int node) implements Step {}
 
     /** The node crashes. If {@code power} is true, its disk also loses unsynced log entries. */
-    record Crash(int node, boolean power) implements Step {}
+    record Crash(int node, boolean power) implements Step {
+        static Crash powerFailure(int node) {
+            return new Crash(node, true);
+        }
+
+        static Crash processExit(int node) {
+            return new Crash(node, false);
+        }
+    }
 
     record Restart(int node) implements Step {}
 

@@ -126,8 +126,7 @@ final class LockWorkload implements Workload {
                 markLost(op);
                 return Completion.failed(op.value(), Outcome.errorName(e));
             }
-            // FAIL means that the call certainly had no effect; "false" says that the call is not a read.
-            if (e.code() == ErrorCode.PRECONDITION_FAILED && Outcome.classify(e, false) == EventType.FAIL) {
+            if (e.code() == ErrorCode.PRECONDITION_FAILED && Outcome.classifyWrite(e) == EventType.FAIL) {
                 return Completion.failed(op.value(), Outcome.errorName(e)); // Another client holds the lock.
             }
             throw e;

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * also exchanges disk reports with the others. Thread-safe.
  */
 public final class DiskMonitor implements AutoCloseable {
+    private static final long NO_PROGRESS_COUNTER = 0;
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
     private static final int TICKS_PER_EXCHANGE = 5;
     private static final long EXCHANGE_TIMEOUT_MS = 2_000;
@@ -162,9 +163,8 @@ public final class DiskMonitor implements AutoCloseable {
         RaftView raft = localMember.view();
         // Each sample is how long a thread has been blocked, in ms. Its argument is a counter that shows progress.
         long syncMs = Math.max(probe.sample(), logWriter.sample(raft.flushedIndex()));
-        // RocksDB also does CPU work in native code, so its time counts towards stalls but not sync latency. The
-        // flusher has no progress counter, so it passes a constant.
-        long storeMs = Math.max(applier.sample(appliedIndex.getAsLong()), flusher.sample(0) - FLUSH_ALLOWANCE_MS);
+        // RocksDB also does CPU work in native code, so its time counts towards stalls but not sync latency.
+        long storeMs = Math.max(applier.sample(appliedIndex.getAsLong()), flusher.sample(NO_PROGRESS_COUNTER) - FLUSH_ALLOWANCE_MS);
         long blockedMs = Math.max(Math.max(syncMs, storeMs), readers.sample());
         policy.tick(raft, blockedMs, Math.max(syncMs, probe.lastMs()), lateMs)
                 .ifPresent(action -> threadFactory

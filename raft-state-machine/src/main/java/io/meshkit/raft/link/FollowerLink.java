@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #trySend} runs on the appender's thread; the other methods are thread-safe.
  */
 public final class FollowerLink {
+    private static final boolean IS_HEARTBEAT = true;
     private static final long BACKOFF_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The backoff grows this large because a member of an older release never accepts a link. */
@@ -103,8 +104,8 @@ public final class FollowerLink {
         }
         OptionalLong appendWaitNanos = link.pendingAppendNanos();
         if (appendWaitNanos.isEmpty()) {
-            // Tell Ratis that a heartbeat ("true") was sent, so that it schedules the next one.
-            appender.getFollower().updateLastRpcSendTime(true);
+            // Tell Ratis that a heartbeat was sent, so that it schedules the next one.
+            appender.getFollower().updateLastRpcSendTime(IS_HEARTBEAT);
             link.sendHeartbeat();
         } else if (TimeUnit.NANOSECONDS.toMillis(appendWaitNanos.getAsLong()) >= responseTimeoutMs) {
             link.close();

@@ -170,8 +170,7 @@ public final class MemoryReplica implements Replica {
 
     @Override
     public CompletableFuture<LeaderLossVote> voteOnLeaderLoss(NodeId leader, long leaderTerm) {
-        // The leader (this member) is not dead, and there is no last log entry (-1).
-        return CompletableFuture.completedFuture(new LeaderLossVote(false, -1, -1));
+        return CompletableFuture.completedFuture(LeaderLossVote.NOT_SUSPECTED);
     }
 
     @Override

@@ -38,9 +38,9 @@ final class AppendStream implements StreamObserver<AppendEntriesRequestProto> {
             if (failure == null) {
                 replies.onNext(response);
             } else {
-                // The last argument tells the leader whether the request was a heartbeat, which has no entries.
+                boolean isHeartbeat = request.getEntriesCount() == 0;
                 replies.onError(GrpcUtil.wrapException(
-                        failure, request.getServerRequest().getCallId(), request.getEntriesCount() == 0));
+                        failure, request.getServerRequest().getCallId(), isHeartbeat));
             }
         }));
     }

@@ -284,7 +284,7 @@ public final class QuorumReplica implements RatisReplica {
         LeaderWatch watch = leaderWatch;
         // Without early elections, vote that the leader is not dead, and report no log position.
         return watch == null
-                ? CompletableFuture.completedFuture(new LeaderLossVote(false, -1, -1))
+                ? CompletableFuture.completedFuture(LeaderLossVote.NOT_SUSPECTED)
                 : CompletableFuture.supplyAsync(() -> watch.voteOnLeaderLoss(leader, term), core.executor());
     }
 

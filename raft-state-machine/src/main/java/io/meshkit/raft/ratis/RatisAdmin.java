@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * gives the disk monitor its view of Raft.
  */
 final class RatisAdmin implements DiskMonitor.LocalMember {
+    private static final long SNAPSHOT_NEW_ENTRIES_MIN = 1;
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
     private final RaftServer server;
@@ -88,9 +89,8 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
 
     /** Takes a snapshot if there are new entries, and completes when the apply thread has done so. */
     CompletableFuture<Void> createSnapshot() {
-        // The last argument is the minimum number of entries since the previous snapshot.
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
-                clientId, self(), groupId(), callIds.incrementAndGet(), SNAPSHOT_TIMEOUT.toMillis(), 1);
+                clientId, self(), groupId(), callIds.incrementAndGet(), SNAPSHOT_TIMEOUT.toMillis(), SNAPSHOT_NEW_ENTRIES_MIN);
         long startNanos = System.nanoTime();
         return invokeAsync(() -> server.snapshotManagementAsync(request))
                 .handle((reply, failure) -> Optional.ofNullable(failureCause(reply, failure)))

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * reads join heartbeats sent before they arrived. Thread-safe.
  */
 public final class ReadBarrier {
+    private static final boolean CONFIRMED = true;
+    private static final boolean NOT_CONFIRMED = false;
+
     /** How long a round waits before {@link #sweep} makes it query the remaining voters too. */
     static final long HEDGE_DELAY_MS = 10;
 
@@ -332,7 +335,7 @@ public final class ReadBarrier {
         }
 
         private void end(long index) {
-            List<Read> readsToComplete = close(/* confirmed= */ true);
+            List<Read> readsToComplete = close(CONFIRMED);
             if (!readsToComplete.isEmpty()) {
                 executor.execute(
                         () -> readsToComplete.forEach(read -> read.index().complete(index)));
@@ -340,7 +343,7 @@ public final class ReadBarrier {
         }
 
         private void end(RegistryException failure) {
-            List<Read> readsToComplete = close(/* confirmed= */ false);
+            List<Read> readsToComplete = close(NOT_CONFIRMED);
             if (!readsToComplete.isEmpty()) {
                 executor.execute(() -> fail(readsToComplete, failure));
             }

@@ -25,6 +25,8 @@ import org.rocksdb.WriteOptions;
  * compaction. Must be closed after the database.
  */
 final class NativeOptions implements AutoCloseable {
+    private static final int AUTOMATIC_SHARD_BITS = -1;
+    private static final boolean STRICT_CAPACITY_LIMIT = false;
     private static final double BLOOM_BITS_PER_KEY = 10; // About 1% false positives.
     private static final long ARENA_BLOCK_BYTES_MIN = 4 << 10;
     private static final long ARENA_BLOCK_BYTES_MAX = 1 << 20;
@@ -70,8 +72,7 @@ final class NativeOptions implements AutoCloseable {
     final FlushOptions flushOptions;
 
     NativeOptions(RocksDbOptions options, int tableCount, CompressionType compression) {
-        // -1 lets RocksDB choose the number of cache shards, and false makes the capacity a soft limit.
-        LRUCache cache = closeWithThis(new LRUCache(options.blockCacheBytes(), -1, false, HIGH_PRIORITY_SHARE));
+        LRUCache cache = closeWithThis(new LRUCache(options.blockCacheBytes(), AUTOMATIC_SHARD_BITS, STRICT_CAPACITY_LIMIT, HIGH_PRIORITY_SHARE));
         WriteBufferManager buffers = closeWithThis(new WriteBufferManager(options.writeBufferBytesMax(), cache));
         BloomFilter bloom = closeWithThis(new BloomFilter(BLOOM_BITS_PER_KEY));
 

@@ -17,6 +17,11 @@ import org.rocksdb.Snapshot;
  * on which it was opened, so that the native object is not freed while the cursor is open.
  */
 final class RocksDbCursor implements Cursor {
+    enum Order {
+        ASCENDING,
+        DESCENDING
+    }
+
     private enum Position {
         BEFORE,
         ON_ROW,
@@ -44,11 +49,11 @@ final class RocksDbCursor implements Cursor {
             ColumnFamilyHandle table,
             byte[] from,
             byte @Nullable [] to,
-            boolean ascending) {
+            Order order) {
         this.database = database;
         this.readers = readers;
         this.parentRefCount = parentRefCount;
-        this.ascending = ascending;
+        this.ascending = order == Order.ASCENDING;
         // With bounds, RocksDB does not need to read deleted rows outside them.
         lowerBound = from.length == 0 ? null : new Slice(from);
         upperBound = to == null ? null : new Slice(to);
@@ -79,7 +84,7 @@ final class RocksDbCursor implements Cursor {
             Table table,
             byte[] from,
             byte @Nullable [] to,
-            boolean ascending) {
+            Order order) {
         parentRefCount.acquire();
         RocksDbCursor cursor = null;
         try {
@@ -87,7 +92,7 @@ final class RocksDbCursor implements Cursor {
             if (Keys.isEmptyRange(from, to)) {
                 return EmptyCursor.INSTANCE;
             }
-            cursor = new RocksDbCursor(database, readers, parentRefCount, snapshot, handle, from, to, ascending);
+            cursor = new RocksDbCursor(database, readers, parentRefCount, snapshot, handle, from, to, order);
             readers.add(cursor.refCount);
             return cursor;
         } finally {

@@ -1,4 +1,5 @@
 package io.meshkit.storage.rocksdb;
+import org.rocksdb.Snapshot;
 
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.Cursor;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * IllegalStateException.
  */
 public final class RocksDbStore implements OrderedStore {
+    private static final @Nullable Snapshot NO_SNAPSHOT = null;
     private static final Logger log = LoggerFactory.getLogger(RocksDbStore.class);
     private static final List<CompressionType> COMPRESSIONS =
             List.of(CompressionType.LZ4_COMPRESSION, CompressionType.NO_COMPRESSION);
@@ -96,13 +98,12 @@ public final class RocksDbStore implements OrderedStore {
 
     @Override
     public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
-        // Null reads the current state instead of a snapshot, and true selects ascending order.
-        return RocksDbCursor.open(database, readers, refCount, null, table, from, to, true);
+        return RocksDbCursor.open(database, readers, refCount, NO_SNAPSHOT, table, from, to, RocksDbCursor.Order.ASCENDING);
     }
 
     @Override
     public Cursor scanDescending(Table table, byte[] from, byte @Nullable [] to) {
-        return RocksDbCursor.open(database, readers, refCount, null, table, from, to, false);
+        return RocksDbCursor.open(database, readers, refCount, NO_SNAPSHOT, table, from, to, RocksDbCursor.Order.DESCENDING);
     }
 
     @Override

@@ -11,6 +11,9 @@ import java.util.List;
  * a count, such as the number of shards, on a logarithmic scale.
  */
 final class Plot {
+    /** Keeps a rounding error at an exact power of ten from adding a decade. */
+    private static final double ROUNDING_MARGIN = 1e-9;
+
 
     private static final int PANEL_WIDTH = 430;
     private static final int HEIGHT = 320;
@@ -65,9 +68,8 @@ final class Plot {
     static List<Double> ticks(double min, double max, boolean logarithmic) {
         List<Double> ticks = new ArrayList<>();
         if (logarithmic) {
-            // The 1e-9 keeps a rounding error at an exact power of ten from adding a decade.
-            int from = (int) Math.floor(Math.log10(min) + 1e-9);
-            int to = Math.max(from + 1, (int) Math.ceil(Math.log10(max) - 1e-9));
+            int from = (int) Math.floor(Math.log10(min) + ROUNDING_MARGIN);
+            int to = Math.max(from + 1, (int) Math.ceil(Math.log10(max) - ROUNDING_MARGIN));
             for (int exponent = from; exponent <= to; exponent++) {
                 ticks.add(Math.pow(10, exponent));
             }

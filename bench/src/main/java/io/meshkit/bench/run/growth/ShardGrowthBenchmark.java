@@ -21,6 +21,12 @@ import java.util.Locale;
  * each workload.
  */
 public final class ShardGrowthBenchmark {
+    private static final int WARMUP_ROUNDS = 0;
+    private static final int ROUNDS = 1;
+    private static final int FIRST_ROUND = 1;
+    private static final int WATCHERS = 1;
+    private static final List<Integer> NO_ARRIVALS = List.of();
+    private static final List<Target> NO_FIXED_TARGETS = List.of();
     private static final String TARGET_NAME = "meshkit";
 
     private final GrowthContext context;
@@ -76,27 +82,19 @@ public final class ShardGrowthBenchmark {
                 List.of(),
                 context.nodes().dataBytes());
         context.save(step);
-        // No warm-up rounds (0), one measured round and one watcher. The runner needs no list of targets, because each
-        // call of measure() passes one.
         Runner runner = new Runner(
                 new BenchmarkPlan(
                         plan.workloads(),
                         List.of(plan.outstanding()),
-                        /* arrivals= */ List.of(),
+                        NO_ARRIVALS,
                         plan.warmup(),
                         plan.duration(),
-                        0,
-                        1,
-                        shards,
-                        plan.valueBytes(),
-                        1),
-                List.of(),
+                        WARMUP_ROUNDS, ROUNDS, shards, plan.valueBytes(), WATCHERS), NO_FIXED_TARGETS,
                 context.progress());
-        // "false": the runner need not write the keys, as that was done above.
-        Target target = new Target(TARGET_NAME, driver, context.nodes(), false);
+        Target target = Target.withExistingKeys(TARGET_NAME, driver, context.nodes());
         for (Workload workload : plan.workloads()) {
             // A "cell" is a workload at a number of calls in flight. The result is null if the workload is unsupported.
-            Sample sample = runner.measure(target, new BenchmarkPlan.Cell(workload, plan.outstanding()), 1);
+            Sample sample = runner.measure(target, new BenchmarkPlan.Cell(workload, plan.outstanding()), FIRST_ROUND);
             if (sample == null) {
                 context.print("%,d shards: no %s", shards, workload.label());
                 continue;

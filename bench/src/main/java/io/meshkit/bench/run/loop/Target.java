@@ -23,6 +23,14 @@ public record Target(
         this(name, driver, nodes, writesKeys, null);
     }
 
+    public static Target writingKeys(String name, Driver driver, LocalNodes nodes) {
+        return new Target(name, driver, nodes, true);
+    }
+
+    public static Target withExistingKeys(String name, Driver driver, LocalNodes nodes) {
+        return new Target(name, driver, nodes, false);
+    }
+
     /** Supplies clients that call a single node. Each measurement chooses again, because the leader can change. */
     public interface Pinning {
         String findLeader() throws IOException, InterruptedException;

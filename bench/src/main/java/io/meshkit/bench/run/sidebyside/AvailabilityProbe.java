@@ -12,6 +12,7 @@ import java.util.function.Supplier;
  * one succeeds. Every system is polled in the same way, so its client's timeouts and backoff do not affect the result.
  */
 final class AvailabilityProbe {
+    private static final int PROBE_KEY = 0;
     private static final long PROBE_INTERVAL_MS = 10;
     private static final int OUTSTANDING_MAX = 500;
 
@@ -23,8 +24,8 @@ final class AvailabilityProbe {
      */
     static long nanosUntilPut(Driver driver, Stamps stamps, long fromNanos, int timeoutSeconds)
             throws InterruptedException {
-        // Writes key 0. Each stamp is a unique number, so that every put changes the value.
-        return nanosUntilSuccess(() -> driver.put(0, stamps.next()), fromNanos, timeoutSeconds);
+        // Each stamp is a unique number, so that every put changes the value.
+        return nanosUntilSuccess(() -> driver.put(PROBE_KEY, stamps.next()), fromNanos, timeoutSeconds);
     }
 
     /** Like {@link #nanosUntilPut}, but for a local read, which needs no other node. */

@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
  * nodes are restarted. It also has methods that wait until a system or a node is ready.
  */
 final class RecoveryTimer {
+    private static final String DEFAULT_TRANSPORT = "";
+
     static final int TIMEOUT_SECONDS = 120;
 
     private final Dataset dataset;
@@ -34,10 +36,9 @@ final class RecoveryTimer {
     }
 
     private double timeFailover(SystemUnderTest system) throws IOException, InterruptedException {
-        // In this class, the empty string passed to openDriver() selects the system's default transport.
         String leader;
         long nanos;
-        try (Driver driver = system.openDriver(dataset, "", system.nodeNames())) {
+        try (Driver driver = system.openDriver(dataset, DEFAULT_TRANSPORT, system.nodeNames())) {
             leader = findLeader(driver);
             long killNanos = System.nanoTime();
             system.kill(leader);
@@ -79,7 +80,7 @@ final class RecoveryTimer {
         long startNanos = System.nanoTime();
         system.start();
         long nanos;
-        try (Driver driver = system.openDriver(dataset, "", system.nodeNames())) {
+        try (Driver driver = system.openDriver(dataset, DEFAULT_TRANSPORT, system.nodeNames())) {
             nanos = AvailabilityProbe.nanosUntilPut(driver, stamps, startNanos, TIMEOUT_SECONDS);
         }
         for (String node : system.nodeNames()) {
@@ -90,7 +91,7 @@ final class RecoveryTimer {
 
     /** Waits until the node serves a local read. */
     void awaitMember(SystemUnderTest system, String node) throws IOException, InterruptedException {
-        try (Driver driver = system.openDriver(dataset, "", List.of(node))) {
+        try (Driver driver = system.openDriver(dataset, DEFAULT_TRANSPORT, List.of(node))) {
             awaitLocalRead(driver, node);
         }
     }
@@ -103,7 +104,7 @@ final class RecoveryTimer {
 
     /** Waits until the system acknowledges a write. */
     void awaitServing(SystemUnderTest system) throws IOException, InterruptedException {
-        try (Driver driver = system.openDriver(dataset, "", system.nodeNames())) {
+        try (Driver driver = system.openDriver(dataset, DEFAULT_TRANSPORT, system.nodeNames())) {
             requireServing(AvailabilityProbe.nanosUntilPut(driver, stamps, System.nanoTime(), TIMEOUT_SECONDS));
         }
     }

@@ -45,6 +45,7 @@ public final class XdsFanOut implements AutoCloseable {
     public static final int CHANGES_MAX = 30_000;
 
     private static final String PREFIX = "bench-xds-";
+    private static final int PORT_BEFORE_CHANGES = 1;
     private static final int FIRST_PORT = 2;
     private static final int STREAMS_PER_BATCH = 50;
 
@@ -103,9 +104,7 @@ public final class XdsFanOut implements AutoCloseable {
      * @throws RegistryException if a client misses a change
      */
     public XdsSample run(boolean delta, int servicesPerStream, int changes, int rate) throws InterruptedException {
-        // Reset each service's first peer to port 1, which stands for "no change yet". Peer N is the first of service
-        // N.
-        IntStream.range(0, services).forEach(service -> setPort(service, 1));
+        IntStream.range(0, services).forEach(service -> setPort(service, PORT_BEFORE_CHANGES));
         Round round = new Round(2 * changes);
         try (Context.CancellableContext streams = Context.current().withCancellation()) {
             for (int i = 0; i < channels.size(); i++) {

@@ -40,6 +40,8 @@ import java.util.TreeMap;
  * a jepsen run.
  */
 record LiveScenario(Scenario scenario, MeshKitClient client, String changeTicket, ScenarioEvaluator evaluator) {
+    private static final long NO_SEED = 0;
+    private static final List<String> NO_SKIPPED_FAULTS = List.of();
     private static final int RATE_DEFAULT = 20;
 
     void run(Path directory) throws IOException, InterruptedException {
@@ -67,20 +69,17 @@ record LiveScenario(Scenario scenario, MeshKitClient client, String changeTicket
             }
         }
         History history = History.read(file);
-        // Describes the run for the report. It has no seed (0), no skipped faults and no further settings.
         TestInfo test = new TestInfo(
                 scenario.getId(),
                 ScenarioLint.workloads(scenario),
                 faults.stream().map(Fault::name).toList(),
-                members,
-                0,
+                members, NO_SEED,
                 Duration.between(startTime, Instant.now()).toSeconds(),
                 rate,
                 RegisterLoad.CLIENTS,
                 startTime.toString(),
                 "omnirelay chaos run FILE --only " + scenario.getId(),
-                List.of(),
-                new TreeMap<>());
+                NO_SKIPPED_FAULTS, new TreeMap<>());
         Report.write(
                 directory, new RunResult(test, history, Checkers.check(test.workloads(), history), faults, List.of()));
         // Evaluates the files just written against the scenario's objectives.

@@ -21,6 +21,8 @@ import java.util.Set;
  * jepsen test tool injects from outside. Workloads generate the client load, and checkers verify its results.
  */
 final class ScenarioLint {
+    private static final int UNSET = 0;
+
     private final List<String> problems = new ArrayList<>();
     private final Set<String> earlierIds = new HashSet<>();
     private String id = "";
@@ -55,10 +57,9 @@ final class ScenarioLint {
                         "its prerequisite " + prerequisite + " is not an earlier scenario"));
         require(earlierIds.add(id), "two scenarios have this id");
         require(
-                // 0 means unset, here and for the rate below.
-                List.of(0, 3, 5, 7).contains(scenario.getPrerequisites().getNodes()),
+                List.of(UNSET, 3, 5, 7).contains(scenario.getPrerequisites().getNodes()),
                 "prerequisites.nodes must be 3, 5 or 7");
-        require(scenario.getRate() >= 0 && scenario.getRate() <= 10_000, "its rate must be 1 to 10000");
+        require(scenario.getRate() >= UNSET && scenario.getRate() <= 10_000, "its rate must be 1 to 10000");
         require(scenario.getStepsCount() > 0, "it has no steps");
         if (hasExperiments(scenario)) {
             require(workloads(scenario).equals(List.of("register")), "experiments support only the register workload");
