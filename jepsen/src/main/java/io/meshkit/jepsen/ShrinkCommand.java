@@ -52,7 +52,7 @@ final class ShrinkCommand {
                     + schedule.steps().size());
             return Verdict.INVALID.exitCode();
         } catch (IOException e) {
-            out.println("cannot read or write: " + e);
+            out.println("cannot read or write a file: " + e);
         } catch (IllegalArgumentException | HistoryException e) {
             out.println(file + ": " + e.getMessage());
         }

@@ -45,7 +45,7 @@ final class SimCommand {
             }
             return runRandomSchedules(seed, schedules, steps, Path.of(arguments.get("out", "failure.json")), out);
         } catch (NumberFormatException e) {
-            out.println("--schedules, --seed and --steps are whole numbers: " + e.getMessage());
+            out.println("--schedules, --seed and --steps must be whole numbers: " + e.getMessage());
         } catch (IOException e) {
             out.println("cannot write the failing schedule: " + e);
         }
@@ -103,7 +103,7 @@ final class SimCommand {
             out.println(verdict);
             return verdict.exitCode();
         } catch (IOException e) {
-            out.println("cannot read or write: " + e);
+            out.println("cannot read or write a file: " + e);
         } catch (IllegalArgumentException e) {
             out.println(file + ": " + e.getMessage());
         }

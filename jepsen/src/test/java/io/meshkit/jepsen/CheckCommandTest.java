@@ -86,7 +86,7 @@ class CheckCommandTest {
                   #0 p0 write "1" ok  [0, 1]
                   #2 p0 write "2" ok  [2, 3]
                   #4 p1 read "1" ok  [4, 5]
-                  ⇒ no order of these explains every answer and respects real time; leave out any one of those without remark, and one does
+                  ⇒ no order of these operations matches both their results and their timing; removing any one that has no note in parentheses resolves the conflict
             INVALID
             """);
     }
@@ -136,7 +136,7 @@ class CheckCommandTest {
                   ✗ shard o0 has two effective owners: worker-1.1 and worker-2.1
                       #1 +8.000 ms worker-1.1 info own-work o0 {"from":5000000,"to":8000000} epoch=3
                       #2 +9.000 ms worker-2.1 info own-work o0 {"from":4000000,"to":9000000} epoch=4
-                      ⇒ worker-1.1 works on it until +8.000 ms under epoch 3, worker-2.1 from +4.000 ms under epoch 4: 4.000 ms together
+                      ⇒ worker-1.1 works on it until +8.000 ms under epoch 3, worker-2.1 from +4.000 ms under epoch 4: 4.000 ms of overlap
                 """);
     }
 
@@ -169,7 +169,7 @@ class CheckCommandTest {
         assertThat(check("--workload", "regster", file.toString())).isEqualTo(2);
         assertThat(check("--workloda", "register", file.toString())).isEqualTo(2);
         assertThat(printed())
-                .contains("no workload regster")
+                .contains("unknown workload regster")
                 .contains("append, audit, certificate, client, idem")
                 .contains("usage");
     }
@@ -179,7 +179,7 @@ class CheckCommandTest {
         Path empty = Files.writeString(directory.resolve("empty.jsonl"), "");
 
         assertThat(check(empty.toString())).isEqualTo(2);
-        assertThat(printed()).contains("nothing in it can be judged");
+        assertThat(printed()).contains("nothing to check");
     }
 
     @Test
@@ -192,7 +192,7 @@ class CheckCommandTest {
             """);
 
         assertThat(check(file.toString())).isEqualTo(2);
-        assertThat(printed()).contains("linearizable is UNKNOWN: key a: the model does not know #0");
+        assertThat(printed()).contains("linearizable is UNKNOWN: key a: the model does not support operation #0");
     }
 
     @Test

@@ -32,7 +32,7 @@ public final class AppliedParts {
             int commandsApplied = part.firstCommand() + part.outcomes().size();
             if (isComplete && commandsApplied != entry.getCommandsCount()) {
                 throw new IllegalStateException(
-                        commandsApplied + " outcomes for " + entry.getCommandsCount() + " commands");
+                        "applying a log entry returned " + commandsApplied + " outcomes for " + entry.getCommandsCount() + " commands");
             }
             writer.write(part);
             outcomes.addAll(part.outcomes());

@@ -29,12 +29,11 @@ public final class ApplyProgress {
         this.indexWaiters = new IndexWaiters(
                 applied.index(),
                 executor,
-                index -> ReplicaErrors.deadlineNotApplied("this node has not applied log index " + index + " in time"));
+                ReplicaErrors::indexNotApplied);
         this.revisionWaiters = new IndexWaiters(
                 revision,
                 executor,
-                targetRevision -> ReplicaErrors.deadlineNotApplied(
-                        "this node has not applied revision " + targetRevision + " in time"));
+                ReplicaErrors::revisionNotApplied);
     }
 
     public LogPosition applied() {
@@ -72,7 +71,7 @@ public final class ApplyProgress {
     /** Advances the applied position. Waiters are not completed until {@code publish} is called. */
     public void applied(LogPosition position) {
         if (position.index() < applied.index() || position.term() < applied.term()) {
-            throw new IllegalStateException("applied would go back from " + applied + " to " + position);
+            throw new IllegalStateException("the applied log position cannot go back from " + applied + " to " + position);
         }
         applied = position;
     }
@@ -86,7 +85,7 @@ public final class ApplyProgress {
     public void snapshot(LogPosition position) {
         if (position.index() > applied.index() || position.index() < snapshot.index()) {
             throw new IllegalStateException(
-                    "snapshot at " + position + " is not between " + snapshot + " and applied " + applied);
+                    "snapshot at " + position + " is not between the previous snapshot at " + snapshot + " and the applied position " + applied);
         }
         snapshot = position;
     }

@@ -46,7 +46,7 @@ public interface FatalHandler {
      * default implementation halts the node.
      */
     default void restart(String reason) {
-        fatal("it must be started again", new IllegalStateException(reason));
+        fatal("the node must be restarted", new IllegalStateException(reason));
     }
 
     /** Requests a planned {@link #restart}; does nothing if the member cannot restart itself. */
@@ -54,7 +54,7 @@ public interface FatalHandler {
 
     /** Halts the node because it has been removed from the quorum, which no longer relies on its data. */
     default void removed(NodeId self) {
-        String message = self + " was removed from the quorum: it stops now, and will not start again under this id";
+        String message = "Member " + self + " was removed from the quorum; it is stopping, and cannot restart under this id";
         LoggerFactory.getLogger(FatalHandler.class).error(message);
         System.err.println(message + ". To bring it back, empty its data directory and add it under a new id.");
         Runtime.getRuntime().halt(REMOVED_STATUS);

@@ -27,7 +27,7 @@ public record Incarnations(long removalIndex, long count, List<Long> ids) {
     public Incarnations {
         ids = List.copyOf(ids);
         if (count < ids.size() || (count > 0 && ids.isEmpty())) {
-            throw new IllegalArgumentException(count + " starts with " + ids.size() + " ids");
+            throw new IllegalArgumentException("invalid start history: it counts " + count + " starts, but lists " + ids.size() + " ids");
         }
     }
 

@@ -11,6 +11,9 @@ import java.util.concurrent.CompletionException;
  * mutation may have been applied.
  */
 public final class ReplicaErrors {
+    private static final String RETRY_WITH_SAME_ID = "It may have been applied. Retry with the same request id, so that it is applied at"
+                        + " most once.";
+
     /** A new leader is usually elected within one election timeout. */
     private static final long LEADER_RETRY_DELAY_MS = 100;
 
@@ -23,9 +26,81 @@ public final class ReplicaErrors {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
+    // --- Leadership ---
+
+    public static RegistryException notLeader(Optional<NodeId> leader) {
+        return noLeader("this node is not the leader", leader);
+    }
+
+    public static RegistryException leaderNotReady(Optional<NodeId> leader) {
+        return noLeader("this node was just elected leader and is not ready yet", leader);
+    }
+
+    public static RegistryException shuttingDown(Optional<NodeId> leader) {
+        return noLeader("this node is shutting down", leader);
+    }
+
+    // --- Reads ---
+
+    public static RegistryException newerTermSeen() {
+        return noLeader("cannot serve the read: a newer leader may have been elected", Optional.empty());
+    }
+
+    public static RegistryException majorityUnreachable() {
+        return noQuorum("the leader cannot reach a majority of the members to confirm its leadership");
+    }
+
+    public static RegistryException majorityTimedOut(long timeoutMs) {
+        return noQuorum("a majority of the members did not respond to the leader within " + timeoutMs + " ms");
+    }
+
+    public static RegistryException deadlineDuringRead() {
+        return deadlineNotApplied("the read timed out while waiting for a majority to confirm the leader");
+    }
+
+    public static RegistryException indexNotApplied(long index) {
+        return deadlineNotApplied("timed out waiting for this node to apply log index " + index);
+    }
+
+    public static RegistryException revisionNotApplied(long revision) {
+        return deadlineNotApplied("timed out waiting for this node to apply revision " + revision);
+    }
+
+    // --- Mutations ---
+
+    public static RegistryException mutationTooLarge(long bytes, long bytesMax) {
+        return tooLarge("the mutation has " + bytes + " bytes, which exceeds the limit of " + bytesMax);
+    }
+
+    public static RegistryException entryTooLarge() {
+        return tooLarge("the mutation exceeds the size limit of a Raft log entry");
+    }
+
+    public static RegistryException queueFull(int queued) {
+        return overloaded("the leader's queue is full: " + queued + " mutations are waiting for replication");
+    }
+
+    public static RegistryException tooManyPendingEntries() {
+        return overloaded("the Raft log has too many pending entries");
+    }
+
+    public static RegistryException deadlineBeforeProposal() {
+        return deadlineNotApplied("the mutation timed out before it was written to the Raft log, and was not applied");
+    }
+
+    public static RegistryException appendFailed(Throwable cause, ErrorDetail.Applied applied) {
+        return internal("failed to append the mutation to the Raft log", cause, applied);
+    }
+
+    public static RegistryException outcomesMissing(int commands) {
+        return internal("applying a Raft log entry returned the wrong number of results", new IllegalStateException("expected " + commands), ErrorDetail.Applied.APPLIED_UNKNOWN);
+    }
+
+    // --- By error code ---
+
     /** Reports that nothing was appended because this member is not the leader. */
-    public static RegistryException noLeader(String message, Optional<NodeId> leader) {
-        String hint = leader.isPresent() ? "ask the leader, " + leader.get() : "try again when a leader is elected";
+    private static RegistryException noLeader(String message, Optional<NodeId> leader) {
+        String hint = leader.isPresent() ? "Retry on the leader, " + leader.get() + "." : "Retry when a leader has been elected.";
         ErrorDetail.Builder detail = RegistryException.detail(ErrorCode.NO_LEADER, message, hint)
                 .setRetryDelay(RegistryException.millis(LEADER_RETRY_DELAY_MS));
         leader.ifPresent(id -> detail.setLeaderHint(id.value()));
@@ -33,9 +108,9 @@ public final class ReplicaErrors {
     }
 
     /** Reports that nothing was appended because a majority did not confirm the leader's term. */
-    public static RegistryException noQuorum(String message) {
+    private static RegistryException noQuorum(String message) {
         return new RegistryException(RegistryException.detail(
-                        ErrorCode.NO_QUORUM, message, "check that a majority of the members is reachable")
+                        ErrorCode.NO_QUORUM, message, "Check that a majority of the members is running and reachable.")
                 .setRetryDelay(RegistryException.millis(LEADER_RETRY_DELAY_MS))
                 .build());
     }
@@ -45,27 +120,27 @@ public final class ReplicaErrors {
         ErrorDetail.Builder detail = RegistryException.detail(
                         ErrorCode.LEADERSHIP_LOST,
                         "leadership was lost while the mutation was being replicated",
-                        "retry with the same request id: it is applied at most once")
+                        RETRY_WITH_SAME_ID)
                 .setRetryDelay(RegistryException.millis(LEADER_RETRY_DELAY_MS));
         leader.ifPresent(id -> detail.setLeaderHint(id.value()));
         return new RegistryException(detail.build(), cause);
     }
 
-    public static RegistryException overloaded(String message) {
+    private static RegistryException overloaded(String message) {
         return new RegistryException(RegistryException.detail(
-                        ErrorCode.OVERLOADED, message, "try again after the delay, with fewer calls at a time")
+                        ErrorCode.OVERLOADED, message, "Retry after a short delay, with fewer concurrent calls.")
                 .setRetryDelay(RegistryException.millis(OVERLOAD_RETRY_DELAY_MS))
                 .build());
     }
 
-    public static RegistryException limitExceeded(String message, String hint) {
-        return RegistryException.of(ErrorCode.LIMIT_EXCEEDED, message, hint);
+    private static RegistryException tooLarge(String message) {
+        return RegistryException.of(ErrorCode.LIMIT_EXCEEDED, message, "Split it into smaller mutations.");
     }
 
     /** Reports that the deadline passed before anything was appended, or during a read. */
-    public static RegistryException deadlineNotApplied(String message) {
+    private static RegistryException deadlineNotApplied(String message) {
         return new RegistryException(
-                RegistryException.detail(ErrorCode.DEADLINE_EXCEEDED, message, "try again with a longer deadline")
+                RegistryException.detail(ErrorCode.DEADLINE_EXCEEDED, message, "Retry with a longer deadline.")
                         .setApplied(ErrorDetail.Applied.APPLIED_NO)
                         .build());
     }
@@ -74,14 +149,14 @@ public final class ReplicaErrors {
     public static RegistryException deadlineOutcomeUnknown() {
         return RegistryException.of(
                 ErrorCode.DEADLINE_EXCEEDED,
-                "time ran out while the mutation was being replicated",
-                "retry with the same request id: it is applied at most once");
+                "the mutation timed out while it was being replicated",
+                RETRY_WITH_SAME_ID);
     }
 
-    public static RegistryException internal(String message, Throwable cause, boolean mayBeApplied) {
+    public static RegistryException internal(String message, Throwable cause, ErrorDetail.Applied applied) {
         return new RegistryException(
-                RegistryException.detail(ErrorCode.INTERNAL, message + ": " + cause.getMessage(), "see the node's log")
-                        .setApplied(mayBeApplied ? ErrorDetail.Applied.APPLIED_UNKNOWN : ErrorDetail.Applied.APPLIED_NO)
+                RegistryException.detail(ErrorCode.INTERNAL, message + ": " + cause.getMessage(), "See the node's log for details.")
+                        .setApplied(applied)
                         .build(),
                 cause);
     }

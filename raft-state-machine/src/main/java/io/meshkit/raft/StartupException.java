@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class StartupException extends Exception {
     /** The advice for a member whose data are damaged or lost. */
     public static final String LOST_DATA_HINT =
-            "restore the whole data directory, or empty it; then start the node while the others serve: without its"
-                    + " data it rejoins automatically and copies theirs";
+            "Restore the whole data directory, or empty it. Then start the node while the other"
+                        + " members are serving. A node without data rejoins automatically and copies their"
+                        + " data.";
 
     private static final long serialVersionUID = 1L;
 
@@ -29,7 +30,7 @@ public final class StartupException extends Exception {
     }
 
     private StartupException(String message, String hint, int exitStatus, @Nullable Throwable cause) {
-        super(message + " (" + hint + ")", cause);
+        super(message + ". " + hint, cause);
         this.reason = message;
         this.hint = hint;
         this.exitStatus = exitStatus;
@@ -45,7 +46,7 @@ public final class StartupException extends Exception {
     public static StartupException removed(NodeId self) {
         return new StartupException(
                 self + " was removed from the quorum",
-                "empty its data directory and add it under an id that no member ever had",
+                "Empty its data directory, and add it under a node id that has never been used.",
                 FatalHandler.REMOVED_STATUS,
                 null);
     }

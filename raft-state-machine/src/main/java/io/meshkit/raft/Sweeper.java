@@ -79,7 +79,7 @@ public final class Sweeper implements AutoCloseable {
                 try {
                     sweep.accept(nanoTime.getAsLong());
                 } catch (RuntimeException e) {
-                    LOG.error("a sweep failed", e);
+                    LOG.error("A periodic Raft task failed; it will run again at the next interval", e);
                 }
             }
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class IndexWaitersTest {
     private final IndexWaiters waiters =
-            new IndexWaiters(5, Runnable::run, number -> ReplicaErrors.deadlineNotApplied("not " + number));
+            new IndexWaiters(5, Runnable::run, ReplicaErrors::indexNotApplied);
 
     @Test
     void reachedNumber_completesAtOnce() {
@@ -48,7 +48,7 @@ class IndexWaitersTest {
     @Test
     void close_failsWhoWaitsAndWhoComes() {
         CompletableFuture<Void> waiting = waiters.await(6, 100);
-        waiters.close(ReplicaErrors.noQuorum("closed"));
+        waiters.close(ReplicaErrors.majorityUnreachable());
         assertThat(failureOf(waiting).code()).isEqualTo(ErrorCode.NO_QUORUM);
         assertThat(waiters.await(7, 100)).isCompletedExceptionally();
     }

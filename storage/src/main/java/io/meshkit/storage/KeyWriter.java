@@ -27,7 +27,7 @@ public final class KeyWriter {
     /** Appends one byte, sorted as unsigned: a tag that separates different kinds of keys. */
     public KeyWriter tag(int value) {
         if (value < 0 || value > 0xFF) {
-            throw new IllegalArgumentException("tag must be 0–255: " + value);
+            throw new IllegalArgumentException("tag must be 0 to 255: " + value);
         }
         reserve(1);
         bytes[length++] = (byte) value;

@@ -82,7 +82,7 @@ public final class MicroCommand implements Callable<Integer> {
         try {
             new Runner(options.build()).run();
         } catch (NoBenchmarksException e) {
-            throw invalidRequest("--only: no benchmark matches '" + benchmarkRegex + "'", "Leave it out to run all.");
+            throw invalidRequest("--only: no benchmark matches '" + benchmarkRegex + "'", "Omit --only to run all benchmarks.");
         } catch (RunnerException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST, "the benchmarks did not run: " + e.getMessage(), "", e);
@@ -92,7 +92,7 @@ public final class MicroCommand implements Callable<Integer> {
 
     private static void requirePositive(String option, int value) {
         if (value < 1) {
-            throw invalidRequest(option + ": " + value + " is out of range", "Specify a number ≥ 1.");
+            throw invalidRequest(option + ": " + value + " is out of range", "Specify a number of at least 1.");
         }
     }
 

@@ -40,7 +40,7 @@ public final class ConsulCommand implements Callable<Integer> {
     @Option(names = "--queries", paramLabel = "N", description = "Queries per service. Default: ${DEFAULT-VALUE}.")
     int queries = 4;
 
-    @Option(names = "--changes", paramLabel = "N", description = "Changes to make. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--changes", paramLabel = "N", description = "Number of changes. Default: ${DEFAULT-VALUE}.")
     int changes = 400;
 
     @Option(names = "--base-port", paramLabel = "PORT", description = "First of ten ports. Default: ${DEFAULT-VALUE}.")

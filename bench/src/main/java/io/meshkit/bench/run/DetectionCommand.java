@@ -75,16 +75,16 @@ public final class DetectionCommand implements Callable<Integer> {
         OptionValues options = new OptionValues(spec);
         List<Fault> selection = options.parseAll("--faults", faults, Fault::fromLabel);
         if (selection.isEmpty()) {
-            throw options.invalidOption("--faults", "name at least one fault");
+            throw options.invalidOption("--faults", "specify at least one fault");
         }
         if (systems.isEmpty() || !SYSTEMS.containsAll(systems)) {
-            throw options.invalidOption("--systems", "name meshkit, consul or both");
+            throw options.invalidOption("--systems", "specify meshkit, consul or both");
         }
         options.requireRange("--samples", samples, DetectionBenchmark.SAMPLES_MAX);
         options.requireRange("--base-port", basePort, 65_000);
         Duration interval = options.duration("--consul-interval", consulInterval);
         if (interval.toMillis() < 1_000 || interval.toMillis() > 30_000) {
-            throw options.invalidOption("--consul-interval", consulInterval + " is not within 1s and 30s");
+            throw options.invalidOption("--consul-interval", consulInterval + " is not between 1s and 30s");
         }
         SampleFile file = SampleFile.inDirectory(out, "detection.json");
         List<DetectionResult> results = new ArrayList<>();

@@ -178,10 +178,10 @@ public final class GrowthCommand implements Callable<Integer> {
             Workload workload = options.parse("--work", label, Workload::fromLabel);
             // LOOP workloads repeat one operation with a fixed number of calls in flight.
             if (workload.kind() != Workload.Kind.LOOP) {
-                throw options.invalidOption("--work", label + " is not measured here: use bench run, or --watchers");
+                throw options.invalidOption("--work", label + " is not supported by bench growth; use bench run, or --watchers");
             }
             if (selectedWorkloads.contains(workload)) {
-                throw options.invalidOption("--work", label + " is named twice");
+                throw options.invalidOption("--work", label + " appears twice");
             }
             selectedWorkloads.add(workload);
         }

@@ -96,7 +96,7 @@ final class OptionValues {
     /** Requires a value from {@code min} to {@code max}, inclusive. */
     void requireRange(String option, int min, int value, int max) {
         if (value < min || value > max) {
-            throw invalidOption(option, value + " is not within " + min + " and " + max);
+            throw invalidOption(option, value + " is not between " + min + " and " + max);
         }
     }
 

@@ -282,7 +282,7 @@ public final class RunCommand implements Callable<Integer> {
         options.requireRange("--instances", instances, INSTANCES_MAX);
         Duration windowLength = options.duration("--window", window);
         if (windowLength.toSeconds() < 1) {
-            throw options.invalidOption("--window", window + " is too short: at least 1s");
+            throw options.invalidOption("--window", window + " is too short; specify at least 1s");
         }
         return new SideBySide(
                 plan,

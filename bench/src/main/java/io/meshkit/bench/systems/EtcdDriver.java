@@ -163,7 +163,7 @@ final class EtcdDriver implements LeaseDriver {
 
     private static int requireOne(GetResponse response) {
         if (response.getCount() != 1) {
-            throw new IllegalStateException("the key is not there");
+            throw new IllegalStateException("the benchmark's key does not exist in etcd");
         }
         return 0;
     }

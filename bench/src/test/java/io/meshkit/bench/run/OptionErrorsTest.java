@@ -31,18 +31,18 @@ class OptionErrorsTest {
             value = {
                 "--shards      | 1000,100     | --shards: 100 comes after 1000: each must be larger",
                 "--shards      | 1000,1000    | --shards: 1000 comes after 1000",
-                "--shards      | 0            | --shards: 0 is not within 1 and 1000000",
-                "--shards      | 1000001      | --shards: 1000001 is not within",
+                "--shards      | 0            | --shards: 0 is not between 1 and 1000000",
+                "--shards      | 1000001      | --shards: 1000001 is not between",
                 "--shards      | many         | 'many' is not an int",
                 "--watchers    | 10,5         | --watchers: 5 comes after 10",
-                "--watchers    | 0            | --watchers: 0 is not within 1 and 100000",
+                "--watchers    | 0            | --watchers: 0 is not between 1 and 100000",
                 "--work        | puts         | --work: 'puts' is not one of put",
-                "--work        | put,failover | --work: failover is not measured here",
-                "--work        | watch        | --work: watch is not measured here",
-                "--work        | put,put      | --work: put is named twice",
-                "--outstanding | 0            | --outstanding: 0 is not within",
-                "--rate        | 0            | --rate: 0 is not within",
-                "--value-bytes | 65537        | --value-bytes: 65537 is not within",
+                "--work        | put,failover | --work: failover is not supported by bench growth",
+                "--work        | watch        | --work: watch is not supported by bench growth",
+                "--work        | put,put      | --work: put appears twice",
+                "--outstanding | 0            | --outstanding: 0 is not between",
+                "--rate        | 0            | --rate: 0 is not between",
+                "--value-bytes | 65537        | --value-bytes: 65537 is not between",
                 "--duration    | soon         | --duration: 'soon' is not a duration",
                 "--idle-within | later        | --idle-within: 'later' is not a duration"
             })
@@ -53,7 +53,7 @@ class OptionErrorsTest {
     @Test
     void run_warmupRounds_belowNone() {
         assertThat(refusal(new RunCommand(), "--warmup-rounds", "-1"))
-                .contains("--warmup-rounds: -1 is not within 0 and 1000");
+                .contains("--warmup-rounds: -1 is not between 0 and 1000");
     }
 
     @Test
@@ -61,9 +61,9 @@ class OptionErrorsTest {
         assertThat(refusal(new RunCommand(), "--work=trickle")).contains("it needs --systems meshkit");
         assertThat(refusal(new RunCommand(), "--work=fleet")).contains("it needs --systems meshkit");
         assertThat(refusal(new RunCommand(), "--work=fleet", "--systems=etcd", "--instances=0", "--out=" + out))
-                .contains("--instances: 0 is not within");
+                .contains("--instances: 0 is not between");
         assertThat(refusal(new RunCommand(), "--work=trickle", "--systems=etcd", "--rates=0", "--out=" + out))
-                .contains("--rates: 0 is not within");
+                .contains("--rates: 0 is not between");
         assertThat(refusal(new RunCommand(), "--work=trickle", "--systems=etcd", "--window=5ms", "--out=" + out))
                 .contains("at least 1s");
     }
@@ -77,7 +77,7 @@ class OptionErrorsTest {
                 "--systems=etcd --loss=0.01               | --loss: '0.01' is not valid",
                 "--systems=etcd --rtt=40ms --via=nearest  | --via: 'nearest' is not one of",
                 "--systems=etcd --via=leader,leader       | each once",
-                "--arrivals=0                             | --arrivals: 0 is not within",
+                "--arrivals=0                             | --arrivals: 0 is not between",
                 "--values=xml                             | --values: 'xml' is not one of random, text",
                 "--systems=consul --work=fleet,put        | consul is measured only with --work fleet",
                 "--systems=meshkit --transports=tcp-plain | --transports: transport must be one of"
@@ -103,12 +103,12 @@ class OptionErrorsTest {
     @Test
     void watch_together_beyondATransaction() {
         assertThat(refusal(new WatchCommand(), "--together", "101"))
-                .contains("--together: 101 is not within 1 and 100");
+                .contains("--together: 101 is not between 1 and 100");
     }
 
     @Test
     void watch_negativeCount_isReportedAsGiven() {
-        assertThat(refusal(new WatchCommand(), "--stalled", "-1")).contains("--stalled: -1 is not within 0 and 10000");
+        assertThat(refusal(new WatchCommand(), "--stalled", "-1")).contains("--stalled: -1 is not between 0 and 10000");
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class Commands {
 
         String outputOrThrow(String command) throws IOException {
             if (!succeeded()) {
-                throw new IOException(command + " ended with " + exitCode + ": " + output.strip());
+                throw new IOException(command + " failed with exit code " + exitCode + ": " + output.strip());
             }
             return output;
         }

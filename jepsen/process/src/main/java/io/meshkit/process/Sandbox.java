@@ -73,7 +73,7 @@ public final class Sandbox implements AutoCloseable {
             }
             failures.add(String.join(" ", launcher) + ": " + outcome.output().strip());
         }
-        throw new IOException("no private namespaces can be made here: " + String.join("; ", failures));
+        throw new IOException("failed to create private Linux namespaces: " + String.join("; ", failures));
     }
 
     /**

@@ -20,7 +20,7 @@ class CommandsTest {
     void run_failure_namesTheCommandAndItsOutput() {
         assertThatIOException()
                 .isThrownBy(() -> Commands.run("sh", "-c", "echo broken; exit 3"))
-                .withMessage("sh -c echo broken; exit 3 ended with 3: broken");
+                .withMessage("sh -c echo broken; exit 3 failed with exit code 3: broken");
     }
 
     @Test

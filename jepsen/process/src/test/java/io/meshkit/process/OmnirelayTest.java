@@ -33,7 +33,7 @@ class OmnirelayTest {
     void run_failure_hasTheOutputOfTheJvm() {
         assertThatIOException()
                 .isThrownBy(() -> Omnirelay.onClassPath(directory.toString()).run("quorum", "status"))
-                .withMessageStartingWith("omnirelay quorum status ended with 1: ")
+                .withMessageStartingWith("omnirelay quorum status failed with exit code 1: ")
                 .withMessageContaining("io.omnirelay.cli.Main");
     }
 }

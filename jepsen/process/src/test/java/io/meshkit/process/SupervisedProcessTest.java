@@ -60,7 +60,7 @@ class SupervisedProcessTest {
         node.expectExit();
         assertThat(node.awaitExit(LIMIT)).isTrue();
 
-        assertThat(node.unexpectedExits()).containsExactly("a ended by itself with exit code 3: out of memory");
+        assertThat(node.unexpectedExits()).containsExactly("a exited unexpectedly with exit code 3: out of memory");
     }
 
     @Test

@@ -186,7 +186,7 @@ public final class BusyApplication implements AutoCloseable {
     /** Records the final counts and stops recording. */
     public void finish() {
         if (!isIdle()) {
-            recordProblem("client-failed", "a call has not returned, or a write has not arrived");
+            recordProblem("client-failed", "a call has not returned, or a watch has not received a write");
         }
         recording = false;
         JsonObject value = new JsonObject();

@@ -41,7 +41,7 @@ final class CounterWatchListener implements WatchListener {
 
     @Override
     public void onResync(ResyncReason reason, String detail) {
-        reporter.reportProblem("the watch lost its place: " + reason + " " + detail);
+        reporter.reportProblem("the watch could not resume and had to resynchronize: " + reason + " " + detail);
     }
 
     @Override

@@ -69,7 +69,7 @@ final class HeldLeases {
             registration.close();
             client.peers().leave(name, registration.id(), defaultOptions());
         } catch (RegistryException e) {
-            reporter.reportProblem("failed to release what was held: " + e);
+            reporter.reportProblem("failed to release the registration or the leadership: " + e);
         }
     }
 }

@@ -74,7 +74,7 @@ public final class Findings {
             return new Judgement(
                     checker,
                     Verdict.UNKNOWN,
-                    "nothing in it can be judged: no " + requiredCounter,
+                    "nothing to check: the history has no " + requiredCounter,
                     evidence,
                     List.of());
         }

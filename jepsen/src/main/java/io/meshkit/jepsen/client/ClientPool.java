@@ -57,7 +57,7 @@ public final class ClientPool implements AutoCloseable {
         return context.get().endpoints().stream()
                 .filter(each -> each.node().equals(node))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no node " + node));
+                .orElseThrow(() -> new IllegalArgumentException("unknown node " + node));
     }
 
     /** Returns a builder with the endpoints and the trusted CA, but without credentials. */

@@ -127,7 +127,7 @@ public final class Cluster implements AutoCloseable {
         return allNodes.stream()
                 .filter(node -> node.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no node " + id));
+                .orElseThrow(() -> new IllegalArgumentException("unknown node " + id));
     }
 
     /** Returns the current members. */

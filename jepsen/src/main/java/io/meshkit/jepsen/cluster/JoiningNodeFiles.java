@@ -65,7 +65,7 @@ final class JoiningNodeFiles {
                     Files.readString(clusterDirectory.resolve("tls").resolve(name + ".pem")),
                     Files.readString(clusterDirectory.resolve("tls").resolve(name + ".key")));
         } catch (GeneralSecurityException e) {
-            throw new IOException("the quorum's authority " + name + " cannot be used", e);
+            throw new IOException("the quorum's certificate authority " + name + " cannot be used", e);
         }
     }
 

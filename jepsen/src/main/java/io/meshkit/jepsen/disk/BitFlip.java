@@ -55,7 +55,7 @@ public final class BitFlip {
             channel.write(ByteBuffer.wrap(bytes, bytes.length - 1, 1), offset);
             channel.force(true);
             if (!Arrays.equals(read(channel, contextOffset, bytes.length), bytes)) {
-                throw new IOException("the bit did not change");
+                throw new IOException("failed to flip a bit in " + file);
             }
             return new BitFlip(
                     file, contextOffset, bytes, directory.relativize(file) + " byte " + offset + " bit " + bit);

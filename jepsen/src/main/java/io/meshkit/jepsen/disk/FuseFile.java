@@ -106,7 +106,7 @@ final class FuseFile {
                 Libc.write(fuseDescriptor, reply.asSlice(0, size));
             }
         } catch (IOException e) {
-            throw new IllegalStateException("a file cannot be served any more", e);
+            throw new IllegalStateException("failed to serve a FUSE request for the simulated disk", e);
         }
     }
 

@@ -123,6 +123,6 @@ final class Libc {
     private static IOException toIoException(Throwable e) {
         return e instanceof IOException ioException
                 ? ioException
-                : new IOException("the kernel cannot be called: " + e, e);
+                : new IOException("a system call failed: " + e, e);
     }
 }

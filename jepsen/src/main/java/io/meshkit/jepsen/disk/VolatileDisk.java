@@ -69,7 +69,7 @@ final class VolatileDisk implements FuseFile.Content {
     @Override
     public synchronized long open() throws IOException {
         if (state != State.ON) {
-            throw new IOException("without power");
+            throw new IOException("the simulated disk is powered off");
         }
         return ++lastHandle;
     }
@@ -109,7 +109,7 @@ final class VolatileDisk implements FuseFile.Content {
         if (state == State.ABOUT_TO_FAIL && changedPieces(SECTOR).size() > 1) {
             state = State.FAILING;
             waitWhile(() -> state == State.FAILING, () -> SYNC_BLOCK_MS_MAX);
-            throw new IOException("the power has failed");
+            throw new IOException("the simulated disk lost power");
         }
         for (Map.Entry<Long, byte[]> page : unsyncedPages.entrySet()) {
             image.write(ByteBuffer.wrap(page.getValue()), page.getKey());
@@ -119,7 +119,7 @@ final class VolatileDisk implements FuseFile.Content {
 
     private void requirePower(long handle) throws IOException {
         if (handle <= lastStaleHandle || state == State.OFF || state == State.FAILING) {
-            throw new IOException("without power");
+            throw new IOException("the simulated disk is powered off");
         }
     }
 

@@ -33,7 +33,7 @@ public record History(List<Event> events) {
                 throw new HistoryException("index " + event.index() + " comes after " + previousEvent.index());
             }
             if (previousEvent != null && event.timeNanos() < previousEvent.timeNanos()) {
-                throw new HistoryException("time falls at index " + event.index());
+                throw new HistoryException("the timestamp decreases at index " + event.index());
             }
             previousEvent = event;
         }
@@ -159,7 +159,7 @@ public record History(List<Event> events) {
 
     private static Pending requireMatchingInvocation(@Nullable Pending invocation, Event event) {
         if (invocation == null || invocation.isRetired) {
-            throw new HistoryException("index " + event.index() + " completes nothing");
+            throw new HistoryException("index " + event.index() + " is a completion without a matching invocation");
         }
         Event invokeEvent = invocation.event;
         if (!invokeEvent.opName().equals(event.opName()) || !Objects.equals(invokeEvent.key(), event.key())) {

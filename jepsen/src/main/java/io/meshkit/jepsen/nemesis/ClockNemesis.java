@@ -79,7 +79,7 @@ final class ClockNemesis implements Nemesis {
         Node node = context.pickVictim();
         FakeClock clock = clocks.get(node.id());
         if (clock == null) {
-            throw new IllegalStateException("not prepared");
+            throw new IllegalStateException("the fault was injected before it was prepared");
         }
         int offsetSeconds = offsetsSeconds.get(context.random().nextInt(offsetsSeconds.size()));
         clock.setOffset(offsetSeconds);
@@ -90,7 +90,7 @@ final class ClockNemesis implements Nemesis {
             // The tolerance covers the duration of the call.
             boolean offsetConfirmed = Math.abs(reportedOffset - offsetSeconds) <= 3;
             return Evidence.of(
-                    "seconds that the node's clock was off, as it says itself",
+                    "seconds that the node's clock was off, as reported by the node",
                     offsetConfirmed ? Math.abs(reportedOffset) : 0);
         });
     }

@@ -119,7 +119,7 @@ record CompositeNemesis(List<Nemesis> nemeses) implements Nemesis {
     private static SequencedMap<String, Long> withZeroCounts(SequencedMap<String, Long> partialEvidence) {
         SequencedMap<String, Long> zeroedEvidence = new LinkedHashMap<>();
         partialEvidence.forEach(
-                (counter, count) -> zeroedEvidence.put(counter + " (" + count + ", but not every fault showed)", 0L));
+                (counter, count) -> zeroedEvidence.put(counter + " (" + count + ", but not every fault took effect)", 0L));
         return zeroedEvidence;
     }
 }

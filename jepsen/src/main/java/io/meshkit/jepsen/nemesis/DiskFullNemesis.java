@@ -57,7 +57,7 @@ final class DiskFullNemesis implements Nemesis {
     public Injection inject(FaultContext context) throws IOException {
         SmallDiskNode target = victim;
         if (target == null) {
-            throw new IllegalStateException("not prepared");
+            throw new IllegalStateException("the fault was injected before it was prepared");
         }
         Node node = target.node();
         SmallDisk disk = target.disk();
@@ -68,7 +68,7 @@ final class DiskFullNemesis implements Nemesis {
         return Evidence.injection(node.id(), () -> {
             awaitDiskFullError(node, logOffset);
             SequencedMap<String, Long> evidence = new LinkedHashMap<>();
-            evidence.put("lines of the node's own log about it", countDiskFullLines(node, logOffset));
+            evidence.put("disk-full errors in the node's log", countDiskFullLines(node, logOffset));
             if (node.awaitExit(EXIT_TIMEOUT)) {
                 evidence.put("stopped itself", 1L);
             }

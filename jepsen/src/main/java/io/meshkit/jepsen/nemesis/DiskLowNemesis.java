@@ -57,19 +57,19 @@ final class DiskLowNemesis implements Nemesis {
     public Injection inject(FaultContext context) throws IOException {
         SmallDiskNode target = victim;
         if (target == null) {
-            throw new IllegalStateException("not prepared");
+            throw new IllegalStateException("the fault was injected before it was prepared");
         }
         Node node = target.node();
         SmallDisk disk = target.disk();
         boolean isLeader = LeadershipTransfer.transferTo(context.cluster(), node);
         disk.fillTo(FREE_BYTES_LEFT);
         // The lambda runs later, to heal the fault and collect the evidence.
-        return Evidence.injection(node.id() + (isLeader ? ", which leads" : ""), () -> {
+        return Evidence.injection(node.id() + (isLeader ? ", the leader" : ""), () -> {
             SequencedMap<String, Long> evidence = new LinkedHashMap<>();
             boolean lowDiskReported = awaitDiskLowStatus(context.cluster(), node, true);
             disk.freeSpace();
             boolean lowDiskCleared = awaitDiskLowStatus(context.cluster(), node, false);
-            evidence.put("says that its disk is low, and no more", lowDiskReported && lowDiskCleared ? 1L : 0L);
+            evidence.put("low disk reported and then cleared", lowDiskReported && lowDiskCleared ? 1L : 0L);
             return evidence;
         });
     }

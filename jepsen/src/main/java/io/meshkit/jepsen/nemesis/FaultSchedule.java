@@ -53,7 +53,7 @@ public record FaultSchedule(List<Step> steps, boolean waitsForRecovery) {
         for (String nemesis : nemeses) {
             if (steps.stream().noneMatch(step -> step.nemesis().equals(nemesis))) {
                 throw new IllegalArgumentException("no time for " + nemesis + " in " + totalMs / 1000
-                        + " s: allow more time, or less between faults");
+                        + " s: raise --time-limit, or lower --quiet or --fault");
             }
         }
         return new FaultSchedule(steps, false);

@@ -197,11 +197,11 @@ record InstallNemesis() implements Nemesis {
     private static SequencedMap<String, Long> evidence(boolean fetched, boolean leaderChanged) {
         if (!fetched || !leaderChanged) {
             return Evidence.noEffect(
-                    (fetched ? "" : "no checkpoint taken over; ") + (leaderChanged ? "" : "nobody else leads"));
+                    (fetched ? "" : "no snapshot installed; ") + (leaderChanged ? "" : "the leader did not change"));
         }
         SequencedMap<String, Long> evidence = new LinkedHashMap<>();
-        evidence.put("checkpoint taken over", 1L);
-        evidence.put("another leads", 1L);
+        evidence.put("snapshot installed", 1L);
+        evidence.put("leader changed", 1L);
         return evidence;
     }
 }

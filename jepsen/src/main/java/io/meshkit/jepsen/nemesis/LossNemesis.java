@@ -16,7 +16,7 @@ record LossNemesis(int percent) implements Nemesis {
 
     LossNemesis {
         if (percent < 1 || percent > 99) {
-            throw new IllegalArgumentException("loss must be of 1 to 99 percent: " + percent);
+            throw new IllegalArgumentException("loss must be 1 to 99 percent: " + percent);
         }
     }
 

@@ -64,7 +64,7 @@ final class MemberNemesis implements Nemesis {
                 .filter(node -> !node.isPinned())
                 .toList();
         if (candidates.isEmpty()) {
-            throw new IllegalStateException("no node may leave: other faults need all of them");
+            throw new IllegalStateException("cannot remove a member: other faults need all of them");
         }
         Node victim = context.pickVictim();
         return candidates.contains(victim)
@@ -165,13 +165,13 @@ final class MemberNemesis implements Nemesis {
             evidence.put("members that agree in the end", membership.awaitAgreement());
             evidence.put("removed for ever", 1L);
             if (wasLeader) {
-                evidence.put("led before", 1L);
+                evidence.put("was the leader", 1L);
             }
             if (!removedNode.awaitExit(EXIT_TIMEOUT)) {
                 removedNode.kill(); // A removed node should have exited by itself.
-                evidence.put("did not end by itself", 1L);
+                evidence.put("did not exit after its removal", 1L);
             } else if (Integer.valueOf(FatalHandler.REMOVED_STATUS).equals(removedNode.exitCode())) {
-                evidence.put("ended itself as a removed one", 1L);
+                evidence.put("exited after its removal", 1L);
             }
             return evidence;
         }

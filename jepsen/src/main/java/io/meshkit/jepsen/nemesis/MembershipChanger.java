@@ -153,7 +153,7 @@ final class MembershipChanger {
             try {
                 String leader = cluster.leader();
                 if (leader.isEmpty()) {
-                    lastError = "nobody leads";
+                    lastError = "there is no leader";
                 } else {
                     ListQuorumMembersResponse members = cluster.adminClient()
                             .call(

@@ -92,7 +92,7 @@ public final class Nemeses {
         return RoleNemesis.parse(name)
                 .orElseThrow(
                         () -> new IllegalArgumentException(
-                                "no nemesis '" + name + "'; there are " + String.join(", ", names())
+                                "unknown nemesis '" + name + "'; expected one of " + String.join(", ", names())
                                         + ", loss:PERCENT, kill|stop|restart|pause|isolate:leader|follower, and several at once joined by +"));
     }
 }

@@ -70,7 +70,7 @@ public final class PowerDisks {
     synchronized PowerDisk powerDisk(Node node) {
         PowerDisk disk = disks.get(node.id());
         if (disk == null) {
-            throw new IllegalStateException("not prepared");
+            throw new IllegalStateException("the fault was injected before it was prepared");
         }
         return disk;
     }

@@ -41,7 +41,7 @@ final class PowerNemesis implements Nemesis {
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         Node node = victim;
         if (node == null) {
-            throw new IllegalStateException("not prepared");
+            throw new IllegalStateException("the fault was injected before it was prepared");
         }
         PowerDisk disk = context.disks().powerDisk(node);
         node.expectExit();

@@ -77,7 +77,7 @@ record TornWriteNemesis() implements Nemesis {
                 .filter(node -> context.disks().tearingDisk(node) != null)
                 .toList();
         if (eligibleNodes.isEmpty()) {
-            throw new IllegalStateException("every node has a disk of another fault");
+            throw new IllegalStateException("cannot inject torn writes: other faults already use every node's disk");
         }
         Node victim = context.pickVictim();
         List<Node> victims = List.of(

@@ -49,7 +49,7 @@ final class UpgradeNemesis implements Nemesis {
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         Cluster cluster = context.cluster();
         if (!cluster.isReady(cluster.awaitReady(READY_TIMEOUT))) {
-            return Evidence.injection("nobody", () -> Evidence.noEffect("not every member was ready at the start"));
+            return Evidence.injection("no member", () -> Evidence.noEffect("not every member was ready at the start"));
         }
         boolean isUpgrade = shouldUpgradeNext(cluster);
         Node member = pickNextNode(context, isUpgrade);
@@ -145,7 +145,7 @@ final class UpgradeNemesis implements Nemesis {
         if (!allSwitched || !isRolloutComplete()) {
             return Evidence.noEffect(
                     (allSwitched ? "" : "a member could not be upgraded; ") + "under load there were only "
-                            + versionSwitches + " moves, " + downgrades + " of them back: allow more time");
+                            + versionSwitches + " version changes, " + downgrades + " of them downgrades; raise --time-limit");
         }
         SequencedMap<String, Long> evidence = new LinkedHashMap<>();
         // A "move" is one node's switch of version, and "back" means a downgrade.

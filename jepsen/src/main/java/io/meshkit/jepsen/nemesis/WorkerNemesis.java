@@ -120,7 +120,7 @@ record WorkerNemesis(Kind kind) implements Nemesis {
         return Evidence.injection(worker.id(), () -> {
             boolean exitedCleanly = worker.finishStop();
             worker.start();
-            return Evidence.of("ended as it was asked to", exitedCleanly ? 1 : 0);
+            return Evidence.of("exited cleanly on request", exitedCleanly ? 1 : 0);
         });
     }
 

@@ -7,7 +7,7 @@ package io.meshkit.jepsen.net;
 public record Link(String from, String to) implements Comparable<Link> {
     public Link {
         if (from.equals(to)) {
-            throw new IllegalArgumentException("no link leads from " + from + " to itself");
+            throw new IllegalArgumentException("cannot create a link from " + from + " to itself");
         }
     }
 

@@ -84,7 +84,7 @@ public final class Network implements AutoCloseable {
             }
             Thread.sleep(2);
         }
-        throw new IOException("a network namespace cannot be made");
+        throw new IOException("failed to create a network namespace");
     }
 
     private void runInNamespace(String node, String... command) throws IOException {
@@ -97,7 +97,7 @@ public final class Network implements AutoCloseable {
     public synchronized List<String> commandPrefix(String node) {
         Process holder = namespaceHolders.get(node);
         if (holder == null) {
-            throw new IllegalArgumentException("no node " + node);
+            throw new IllegalArgumentException("unknown node " + node);
         }
         return List.of("nsenter", "--net=/proc/" + holder.pid() + "/ns/net", "--");
     }

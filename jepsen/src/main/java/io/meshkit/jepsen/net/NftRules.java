@@ -101,7 +101,7 @@ final class NftRules {
     private static String address(Map<String, String> addresses, String node) {
         String address = addresses.get(node);
         if (address == null) {
-            throw new IllegalArgumentException("no node " + node);
+            throw new IllegalArgumentException("unknown node " + node);
         }
         return address;
     }

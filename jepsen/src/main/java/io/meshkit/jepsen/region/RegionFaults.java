@@ -94,7 +94,7 @@ public final class RegionFaults {
             case "link:cut" ->
                 List.of(new Case(
                         name, "no packet of the primary arrives", "changes listed as lost", () -> cutLink(name)));
-            default -> throw new IllegalArgumentException("no fault " + name);
+            default -> throw new IllegalArgumentException("unknown fault " + name);
         };
     }
 

@@ -149,7 +149,7 @@ final class FaultRunner implements AutoCloseable {
     private Nemesis nemesis(Step step) {
         Nemesis nemesis = nemeses.get(step.nemesis());
         if (nemesis == null) {
-            throw new IllegalStateException("no nemesis " + step.nemesis());
+            throw new IllegalStateException("unknown nemesis " + step.nemesis());
         }
         return nemesis;
     }

@@ -42,7 +42,7 @@ final class InsideSandbox {
             return Verdict.UNKNOWN.exitCode();
         }
         if (!capabilities.missing().isEmpty() && capabilities.firstMissingReason(NETWORK_CAPABILITIES) != null) {
-            out.println("UNKNOWN: cannot run here: no network between nodes can be made");
+            out.println("UNKNOWN: cannot run here: failed to create a virtual network between the nodes");
             return Verdict.UNKNOWN.exitCode();
         }
         if (!faultSelection.skipped().isEmpty() && faultSelection.supported().isEmpty()) {
@@ -52,7 +52,7 @@ final class InsideSandbox {
                     faultSelection.skipped().stream()
                             .map(skip -> skip.what() + ": " + skip.why() + "\n")
                             .collect(Collectors.joining()));
-            out.println("UNKNOWN: every fault that was asked for is skipped");
+            out.println("UNKNOWN: all requested faults were skipped");
             return Verdict.UNKNOWN.exitCode();
         }
         // Print the command line that repeats this run.

@@ -143,10 +143,10 @@ final class Matrix {
                     verdict(json, workload, tookEffect),
                     operations.get("ok").getAsLong(),
                     total,
-                    reason(json, workload, tookEffect ? List.of() : List.of(nemesis + " did not show")));
+                    reason(json, workload, tookEffect ? List.of() : List.of(nemesis + " had no observable effect")));
         } catch (JsonParseException | IllegalStateException e) {
             // The file is incomplete or malformed.
-            return new Cell(workload, nemesis, "unknown", 0, 0, testFile + " is torn");
+            return new Cell(workload, nemesis, "unknown", 0, 0, testFile + " is incomplete or malformed");
         }
     }
 

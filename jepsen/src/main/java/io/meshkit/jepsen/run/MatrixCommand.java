@@ -118,7 +118,7 @@ public final class MatrixCommand implements Callable<Integer> {
             if (!RunCommand.runnableWorkloads().contains(workload)) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "no workload '" + workload + "'; there are "
+                        "unknown workload '" + workload + "'; expected one of "
                                 + String.join(", ", RunCommand.runnableWorkloads()));
             }
         }

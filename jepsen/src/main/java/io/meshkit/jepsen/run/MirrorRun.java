@@ -62,11 +62,11 @@ final class MirrorRun {
                 || options.applicationRate() > 0
                 || !options.initialVersion().equals(Distribution.current())) {
             throw new IllegalArgumentException(
-                    "--workload mirror runs alone: leave out other workloads, --applications and --former");
+                    "--workload mirror runs alone: omit other workloads, --applications and --former");
         }
         for (String name : options.nemeses()) {
             if (!RegionFaults.NAMES.contains(name)) {
-                throw new IllegalArgumentException("--nemesis: mirror has no fault '" + name + "'; there are "
+                throw new IllegalArgumentException("--nemesis: mirror has no fault '" + name + "'; expected one of "
                         + String.join(", ", RegionFaults.NAMES));
             }
         }

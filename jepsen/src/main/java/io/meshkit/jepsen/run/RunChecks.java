@@ -41,7 +41,7 @@ final class RunChecks {
                 : new Judgement(
                         "rate",
                         Verdict.UNKNOWN,
-                        reason + String.format(java.util.Locale.ROOT, "; at least %.0f are wanted", requiredRate),
+                        reason + String.format(java.util.Locale.ROOT, "; at least %.0f are required", requiredRate),
                         evidence,
                         List.of());
     }
@@ -139,8 +139,8 @@ final class RunChecks {
                 wroteEnough ? Verdict.VALID : Verdict.UNKNOWN,
                 wroteEnough
                         ? "no call failed, the watch delivered every change once, and nothing that was held was lost"
-                        : "it did not finish, or wrote too little: " + Math.round(offeredRate)
-                                + " writes/s were wanted for " + Math.round(seconds) + " s",
+                        : "the application did not finish, or wrote too little: " + Math.round(offeredRate)
+                                + " writes/s were required for " + Math.round(seconds) + " s",
                 output.counts(),
                 List.of());
     }

@@ -175,7 +175,7 @@ public final class RunCommand implements Callable<Integer> {
             description = "Print this help.")
     boolean help;
 
-    @Option(names = "--inside", hidden = true, description = "This process is in the sandbox already.")
+    @Option(names = "--inside", hidden = true, description = "This process is already in the sandbox.")
     boolean insideSandbox;
 
     /** Returns the exit code. */
@@ -208,11 +208,11 @@ public final class RunCommand implements Callable<Integer> {
             if (!runnableWorkloads().contains(workload)
                     && !Set.of(MirrorRun.WORKLOAD, Workloads.CLIENT).contains(workload)) {
                 throw usageError(
-                        "no workload '" + workload + "'; there are " + String.join(", ", Checkers.workloads()));
+                        "unknown workload '" + workload + "'; expected one of " + String.join(", ", Checkers.workloads()));
             }
         }
         if (Set.copyOf(selectedWorkloads).size() != selectedWorkloads.size()) {
-            throw usageError("--workload: " + String.join(",", selectedWorkloads) + " names one twice");
+            throw usageError("--workload: " + String.join(",", selectedWorkloads) + " contains a duplicate");
         }
         if (nodes != 3 && nodes != 5 && nodes != 7 && !(nodes == 1 && selectedWorkloads.contains(MirrorRun.WORKLOAD))) {
             throw usageError("--nodes: " + nodes + " is not 3, 5 or 7");
@@ -226,7 +226,8 @@ public final class RunCommand implements Callable<Integer> {
                         || Collections.min(stepsMs) < 1
                         || stepsMs.stream().mapToLong(ms -> ms + quietMs).sum() > timeLimit * 1_000L)) {
             throw usageError(
-                    "--steps needs a positive time for each --nemesis, within --time-limit, and is not for mirror");
+                    "--steps needs a positive time for each --nemesis, within --time-limit, and cannot be"
+                        + " used with --workload mirror");
         }
         if (!(applicationRate >= 0)) {
             throw usageError("--applications must not be negative");

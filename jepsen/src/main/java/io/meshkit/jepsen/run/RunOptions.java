@@ -66,7 +66,7 @@ record RunOptions(
             }
         }
         throw new IllegalArgumentException(
-                "--concurrency: '" + text + "' is neither 1–1000 nor a number per node such as 2n");
+                "--concurrency: '" + text + "' is neither a number from 1 to 1000 nor a number per node such as 2n");
     }
 
     /** Returns true if the fault was requested, alone or in a combination. */

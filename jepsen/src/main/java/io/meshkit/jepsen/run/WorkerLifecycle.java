@@ -52,7 +52,7 @@ final class WorkerLifecycle {
         }
         Set<String> idleShards = awaitWork(START_TIMEOUT);
         if (!idleShards.isEmpty()) {
-            throw new IOException("nobody works on shards " + idleShards + " after " + START_TIMEOUT.toSeconds()
+            throw new IOException("no worker is processing shards " + idleShards + " after " + START_TIMEOUT.toSeconds()
                     + " s; " + fleet.unexpectedExits());
         }
     }

@@ -116,33 +116,33 @@ final class Invariants {
         long revision = previousEffect == null ? 0 : previousEffect.getValue().revisionAfter;
         byte[] chain = previousEffect == null ? new byte[StateMeta.HASH_BYTES] : previousEffect.getValue().chainAfter;
         if (index != (previousEffect == null ? 1 : previousEffect.getKey() + 1)) {
-            throw new BrokenInvariant("n" + node.id + " applies index " + index + " before the one before it");
+            throw new BrokenInvariant("n" + node.id + " applies index " + index + " out of order");
         }
         for (AuditEntry audit : change.entries()) {
             checkCount++;
             revision++;
             if (audit.getRevision() != revision) {
-                throw new BrokenInvariant("revision " + audit.getRevision() + " where " + revision + " comes next");
+                throw new BrokenInvariant("expected revision " + revision + ", but got " + audit.getRevision());
             }
             if (!Journal.hasValidHash(chain, audit)) {
                 throw new BrokenInvariant("the chain of hashes breaks at revision " + revision);
             }
             AuditEntry storedEntry = Journal.get(node.state.view(), revision);
             if (storedEntry == null || !storedEntry.equals(audit)) {
-                throw new BrokenInvariant("the journal does not have revision " + revision + " as it was decided");
+                throw new BrokenInvariant("the journal's entry for revision " + revision + " is missing or differs from the applied change");
             }
             chain = audit.getHash().toByteArray();
             Request request = new Request(audit.getActor(), audit.getRequestId());
             Long other = revisionByRequest.putIfAbsent(request, revision);
             if (other != null) {
                 throw new BrokenInvariant(
-                        "request " + request.id + " had effect at revision " + other + " and " + revision);
+                        "request " + request.id + " was applied twice, at revisions " + other + " and " + revision);
             }
             // If a client was already given this revision, it must have been for the same request.
             String acknowledgedRequestId = requestIdByRevision.get(revision);
             if (acknowledgedRequestId != null && !acknowledgedRequestId.equals(audit.getRequestId())) {
                 throw new BrokenInvariant("revision " + revision + " was acknowledged to " + acknowledgedRequestId
-                        + ", and is of " + audit.getRequestId());
+                        + ", but belongs to request " + audit.getRequestId());
             }
         }
         if (effect.revisionAfter != revision || !Arrays.equals(effect.chainAfter, chain)) {

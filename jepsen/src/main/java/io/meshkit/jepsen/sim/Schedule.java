@@ -73,6 +73,6 @@ public record Schedule(int nodes, List<Step> steps) {
                 return (Step) GSON.fromJson(object, type);
             }
         }
-        throw new IllegalArgumentException("no step " + name);
+        throw new IllegalArgumentException("unknown step " + name);
     }
 }

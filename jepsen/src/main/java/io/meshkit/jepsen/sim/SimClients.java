@@ -417,7 +417,7 @@ final class SimClients {
             }
             client.end(EventType.OK, mutation.value, details);
         } catch (InvalidProtocolBufferException e) {
-            throw new BrokenInvariant("an answer that cannot be read", e);
+            throw new BrokenInvariant("failed to parse a response", e);
         }
     }
 

@@ -170,7 +170,7 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
     @Override
     public RegistryException notLeaderError() {
         return new RegistryException(
-                RegistryException.detail(ErrorCode.NO_LEADER, "this node does not lead", "ask the leader")
+                RegistryException.detail(ErrorCode.NO_LEADER, "this node is not the leader", "Retry on the leader.")
                         .build());
     }
 

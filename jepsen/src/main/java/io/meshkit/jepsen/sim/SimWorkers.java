@@ -303,7 +303,7 @@ class SimWorkers {
         try {
             return Commands.responsePrototype(command).getParserForType().parseFrom(outcome.getResponse());
         } catch (InvalidProtocolBufferException e) {
-            throw new BrokenInvariant("an answer that cannot be read", e);
+            throw new BrokenInvariant("failed to parse a response", e);
         }
     }
 }

@@ -134,7 +134,7 @@ public final class Simulation {
                 return;
             }
         }
-        throw new BrokenInvariant("everything has healed, and the members still do not agree");
+        throw new BrokenInvariant("the members did not converge after all faults were healed");
     }
 
     /** Performs the clients' final reads, and records the state of every node. */

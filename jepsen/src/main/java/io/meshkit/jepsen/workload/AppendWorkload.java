@@ -148,7 +148,7 @@ final class AppendWorkload implements Workload {
             JsonArray microOp = requestedMicroOp.getAsJsonArray().deepCopy();
             JsonArray list = lists.get(microOp.get(1).getAsString());
             if (list == null) {
-                throw new IllegalStateException("not read: " + microOp);
+                throw new IllegalStateException("the transaction has no result for the read " + microOp);
             }
             if (microOp.get(0).getAsString().equals("r")) {
                 microOp.set(2, list.deepCopy());

@@ -144,7 +144,7 @@ final class CertificateWorkload implements Workload {
             case "rbac-grant" -> join(op, client);
             case "rbac-revoke" -> revoke(op, client);
             case "read", "write" -> Registers.execute(op, clientFor(op, client));
-            default -> throw new IllegalArgumentException("not about certificates: " + op);
+            default -> throw new IllegalArgumentException("unknown operation: " + op);
         };
     }
 
@@ -160,7 +160,7 @@ final class CertificateWorkload implements Workload {
         String name = String.valueOf(op.key());
         JoinTicket joinTicket = ticket;
         if (joinTicket == null) {
-            throw new IllegalStateException("not set up: " + op);
+            throw new IllegalStateException("the workload was not set up before operation " + op);
         }
         boolean joined = false;
         try {

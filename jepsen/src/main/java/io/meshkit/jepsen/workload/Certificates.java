@@ -70,7 +70,7 @@ final class Certificates {
     private StoredCertificate requireCertificate(String name) {
         StoredCertificate certificate = byName.get(name);
         if (certificate == null) {
-            throw new IllegalStateException("nobody has joined as " + name);
+            throw new IllegalStateException("no client has joined as " + name);
         }
         return certificate;
     }

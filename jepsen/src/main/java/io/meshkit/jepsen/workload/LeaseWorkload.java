@@ -140,7 +140,7 @@ final class LeaseWorkload implements Workload {
             case "lease-keepalive" -> keepAlive(op, client);
             case "lease-read" -> read(op, client);
             case "lease-revoke" -> revoke(op, client);
-            default -> throw new IllegalArgumentException("not of a lease: " + op);
+            default -> throw new IllegalArgumentException("unknown operation: " + op);
         };
     }
 

@@ -119,7 +119,7 @@ final class LockWorkload implements Workload {
                 case "lock-renew" -> renew(op, client);
                 case "lock-write" -> write(op, client);
                 case "lock-release" -> release(op, client);
-                default -> throw new IllegalArgumentException("not of a lock: " + op);
+                default -> throw new IllegalArgumentException("unknown operation: " + op);
             };
         } catch (RegistryException e) {
             if (LOCK_LOST_ERRORS.contains(e.code())) {
@@ -145,7 +145,7 @@ final class LockWorkload implements Workload {
                         .setTtl(Durations.fromMillis(ttlMs))
                         .build());
         if (!response.getElected()) {
-            throw new IllegalStateException("neither elected nor refused: " + response);
+            throw new IllegalStateException("the campaign was neither won nor rejected: " + response);
         }
         lockByHolder.put(
                 holder(op),

@@ -74,7 +74,7 @@ final class MixedWorkload implements Workload {
     private Workload workloadOf(Op op) {
         Workload workload = workloads.get(op.details().get(Event.WORKLOAD).getAsString());
         if (workload == null) {
-            throw new IllegalArgumentException("of no workload: " + op);
+            throw new IllegalArgumentException("the operation belongs to no workload: " + op);
         }
         return workload;
     }

@@ -91,14 +91,14 @@ final class RbacWorkload implements Workload {
             case "rbac-grant" -> grant(op, client);
             case "rbac-revoke" -> revoke(op, client);
             case "read", "write" -> Registers.execute(op, clientFor(op, client));
-            default -> throw new IllegalArgumentException("not about rights: " + op);
+            default -> throw new IllegalArgumentException("unknown operation: " + op);
         };
     }
 
     private NodeClient clientFor(Op op, NodeClient client) {
         String token = tokens.get(op.details().get("principal").getAsString());
         if (token == null) {
-            throw new IllegalStateException("not set up: " + op);
+            throw new IllegalStateException("the workload was not set up before operation " + op);
         }
         return client.withToken(token);
     }

@@ -190,7 +190,7 @@ final class RebalancePlanDriver {
                                 .setOptions(options)
                                 .setId(id)
                                 .build());
-            default -> throw new IllegalArgumentException("not about a plan: " + op);
+            default -> throw new IllegalArgumentException("unknown operation: " + op);
         };
         updateCurrentPlan(response.getRebalancePlan());
         Completion completion = Completion.succeeded(op.value(), response.getResult());

@@ -32,7 +32,7 @@ public interface RecordMapping {
 
         @Override
         public JsonElement value(RegistryRecord record) {
-            throw new IllegalStateException("not judged");
+            throw new IllegalStateException("this workload does not map records to checked values");
         }
 
         @Override

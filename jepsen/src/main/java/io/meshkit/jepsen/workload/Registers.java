@@ -29,14 +29,14 @@ final class Registers {
             case "write" -> write(op, client);
             case "cas" -> cas(op, client);
             case "delete" -> delete(op, client);
-            default -> throw new IllegalArgumentException("not of a register: " + op);
+            default -> throw new IllegalArgumentException("unknown operation: " + op);
         };
     }
 
     private static String key(Op op) {
         String key = op.key();
         if (key == null) {
-            throw new IllegalArgumentException("without a key: " + op);
+            throw new IllegalArgumentException("the operation has no key: " + op);
         }
         return key;
     }

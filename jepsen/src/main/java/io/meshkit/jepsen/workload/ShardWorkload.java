@@ -158,7 +158,7 @@ final class ShardWorkload implements Workload {
                                                 : ShardStatus.SHARD_STATUS_PAUSED)
                                 .setExpectedOwnerEpoch(op.details().get("epoch").getAsLong())
                                 .build());
-            default -> throw new IllegalArgumentException("not of a shard: " + op);
+            default -> throw new IllegalArgumentException("unknown operation: " + op);
         };
     }
 

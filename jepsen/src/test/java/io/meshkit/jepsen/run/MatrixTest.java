@@ -92,9 +92,9 @@ class MatrixTest {
 
         assertThat(Matrix.read("register", "kill", run).text()).isEqualTo("valid (90 of 100 ok)");
         assertThat(Matrix.read("register", "pause", run).text())
-                .isEqualTo("unknown (90 of 100 ok): pause did not show");
+                .isEqualTo("unknown (90 of 100 ok): pause had no observable effect");
         assertThat(Matrix.read("register", "power", run).text()).isEqualTo("skipped: no root");
-        assertThat(Matrix.read("register", "loss", run).text()).isEqualTo("unknown (90 of 100 ok): loss did not show");
+        assertThat(Matrix.read("register", "loss", run).text()).isEqualTo("unknown (90 of 100 ok): loss had no observable effect");
     }
 
     @Test

@@ -43,10 +43,10 @@ class RunCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--workload=registre|no workload 'registre'",
-                "--nemesis=kil|no nemesis 'kil'",
-                "--workload=register,lokc|no workload 'lokc'",
-                "--workload=register,lock,register|names one twice",
+                "--workload=registre|unknown workload 'registre'",
+                "--nemesis=kil|unknown nemesis 'kil'",
+                "--workload=register,lokc|unknown workload 'lokc'",
+                "--workload=register,lock,register|contains a duplicate",
                 "--nodes=4|--nodes: 4",
                 "--workload=mirror,lock|mirror runs alone",
                 "--nemesis=link:cut|needs --workload mirror",

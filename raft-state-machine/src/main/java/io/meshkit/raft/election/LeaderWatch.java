@@ -239,7 +239,8 @@ public final class LeaderWatch {
     private void startElection(Suspicion suspicion, Set<NodeId> agreeingVoters) {
         List<String> names = agreeingVoters.stream().map(NodeId::value).sorted().toList();
         LOG.info(
-                "leader {} is gone (its port refuses connections, {} says so too): starting an election in term {}",
+                "Leader {} is gone (its port refuses connections, confirmed by {}): starting an"
+                        + " election in term {}",
                 suspicion.leader,
                 String.join(", ", names),
                 suspicion.term + 1);
@@ -247,11 +248,11 @@ public final class LeaderWatch {
             if (localMember.startElection(suspicion.leader)) {
                 elections.incrementAndGet();
             } else {
-                LOG.info("no election was started: the leader, the term or the log has changed, or this member's"
+                LOG.info("Skipped the early election: the leader, the term or the log has changed, or this member's"
                         + " disk or network has a problem");
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("failed to start an early election; waiting for the election timeout", e);
+            LOG.warn("Failed to start an early election; waiting for the election timeout", e);
         }
     }
 

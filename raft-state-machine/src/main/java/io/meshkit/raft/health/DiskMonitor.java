@@ -151,7 +151,7 @@ public final class DiskMonitor implements AutoCloseable {
                     exchangeReportsAndNotify(localMember);
                 }
             } catch (RuntimeException e) {
-                LOG.error("failed to check the progress of the disk", e);
+                LOG.error("Failed to check the disk's health; will retry", e);
             }
         }
     }
@@ -180,10 +180,10 @@ public final class DiskMonitor implements AutoCloseable {
 
     private static void logChange(DiskReport ownReport) {
         switch (ownReport.state()) {
-            case HEALTHY -> LOG.info("the disk of {} has recovered", ownReport.path());
-            case SLOW -> LOG.warn("the disk of {} is slow: a sync takes {} ms", ownReport.path(), ownReport.delayMs());
+            case HEALTHY -> LOG.info("The disk of {} has recovered", ownReport.path());
+            case SLOW -> LOG.warn("The disk of {} is slow: a sync takes {} ms. Check the disk and its other users", ownReport.path(), ownReport.delayMs());
             case STALLED ->
-                LOG.error("the disk of {} has not responded for {} ms", ownReport.path(), ownReport.delayMs());
+                LOG.error("The disk of {} has not responded for {} ms; this node cannot write until it does", ownReport.path(), ownReport.delayMs());
         }
     }
 
@@ -193,11 +193,11 @@ public final class DiskMonitor implements AutoCloseable {
             case HandoverPolicy.Transfer(NodeId target, String reason) -> {
                 // The result is ignored: with a hung disk, this member cannot learn who the next leader is.
                 var unused = localMember.transferLeadership(target, electionMs);
-                LOG.warn("transferring the leadership to {}, because {}", target, reason);
+                LOG.warn("Transferring the leadership to {}, because {}", target, reason);
             }
             case HandoverPolicy.Resign(String reason) -> {
                 localMember.resign(term);
-                LOG.warn("giving up the leadership, because {}", reason);
+                LOG.warn("Giving up the leadership, because {}", reason);
             }
         }
     }

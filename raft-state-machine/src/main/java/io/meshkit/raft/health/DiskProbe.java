@@ -72,7 +72,7 @@ final class DiskProbe implements Runnable {
         } catch (IOException e) {
             // A disk that is full or returns errors is not stalled. The log and the store handle their own errors.
             lastMs = 0;
-            LOG.debug("failed to probe the disk with {}", file, e);
+            LOG.debug("Failed to probe the disk with {}", file, e);
         }
     }
 }

@@ -152,7 +152,7 @@ final class HandoverPolicy {
         String reason = isStalled()
                 ? "the disk of " + dataDirectory + " has not responded for " + delayMs + " ms"
                 : "the disk of " + dataDirectory + " takes " + delayMs
-                        + " ms to sync, much longer than those of a majority";
+                        + " ms to sync, much longer than the disks of a majority of the members";
         long sinceTransferMs = transferTerm == raft.term() ? nowMs - transferAtMs : Long.MAX_VALUE;
         if (sinceTransferMs >= TRANSFER_RETRY_MS) {
             Optional<NodeId> target = raft.followers().stream()

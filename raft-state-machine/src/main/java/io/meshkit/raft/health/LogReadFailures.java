@@ -38,7 +38,7 @@ public final class LogReadFailures {
         } catch (CorruptionException e) {
             fatalHandler.corrupted(e);
         } catch (IOException e) {
-            LOG.warn("failed to verify the Raft log", e);
+            LOG.warn("Failed to check the Raft log for corruption after a read error. Check this disk", e);
         } finally {
             verifying.set(false);
         }

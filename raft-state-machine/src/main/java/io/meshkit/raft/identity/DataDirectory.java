@@ -57,18 +57,13 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(ReplicaConfig config) throws StartupException, IOException {
         Path directory = config.directory();
         if (!Files.isDirectory(directory)) {
-            throw new StartupException(
-                    "the data directory " + directory + " does not exist", "create it, or name another");
+            throw DirectoryErrors.missing(directory);
         }
         long freeBytes = (Files.exists(config.raftDirectory()) ? config.raftDirectory() : directory)
                 .toFile()
                 .getUsableSpace();
         if (freeBytes < config.limits().freeSpaceBytesMin()) {
-            throw new StartupException(
-                    "the disk of " + directory + " has " + freeBytes
-                            + " bytes free, less than raft.free-space-bytes-min "
-                            + config.limits().freeSpaceBytesMin(),
-                    "free disk space, and start the node again");
+            throw DirectoryErrors.tooLittleSpace(config, freeBytes);
         }
         FileChannel channel = lock(directory);
         try {
@@ -158,16 +153,11 @@ public final class DataDirectory implements AutoCloseable {
         Path directory = config.directory();
         Optional<Identity> storedIdentity = Identity.read(directory);
         if (storedIdentity.isEmpty() && !isEmpty(config)) {
-            throw new StartupException(
-                    directory + " holds a replica's data but no file '" + Identity.FILE + "'",
-                    StartupException.LOST_DATA_HINT);
+            throw DirectoryErrors.identityMissing(directory);
         }
         Optional<String> lossReason = detectLoss(config);
         if (lossReason.isPresent()) {
-            throw new StartupException(
-                    lossReason.get() + ", and " + config.self()
-                            + " is not new: it has lost its votes and the log entries that it acknowledged",
-                    StartupException.LOST_DATA_HINT);
+            throw DirectoryErrors.dataLost(config.self(), lossReason.get());
         }
         if (storedIdentity.isEmpty() || storedIdentity.get().phase() == Identity.Phase.FORMATTING) {
             // Nothing is lost: this is the first start, or that start was interrupted before the member could vote.
@@ -200,7 +190,7 @@ public final class DataDirectory implements AutoCloseable {
         storedIdentity.get().requireMatches(config);
         return switch (storedIdentity.get().phase()) {
             case FORMATTING -> Optional.empty();
-            case LOST -> Optional.of("the data in " + directory + " are an old copy, or were being replaced");
+            case LOST -> Optional.of("the data in " + directory + " is an old copy, or was being replaced");
             case READY, RETURNING ->
                 Files.isRegularFile(TermVoteFile.path(config))
                         ? Optional.empty()
@@ -264,12 +254,9 @@ public final class DataDirectory implements AutoCloseable {
             return Optional.empty();
         }
         Identity identity = Identity.read(directory)
-                .orElseThrow(() -> new StartupException(
-                        directory + " has no file '" + Identity.FILE + "'", "name a member's data directory"));
+                .orElseThrow(() -> DirectoryErrors.sourceWithoutIdentity(directory));
         if (!identity.clusterId().equals(clusterId)) {
-            throw new StartupException(
-                    directory + " belongs to cluster " + identity.clusterId() + ", not to " + clusterId,
-                    "specify a member of this quorum with --from, or the other quorum's directory with --data");
+            throw DirectoryErrors.sourceOfAnotherCluster(directory, identity, clusterId);
         }
         return identity.phase() == Identity.Phase.READY
                 ? Optional.empty()
@@ -357,9 +344,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         if (lock == null) {
             channel.close();
-            throw new StartupException(
-                    "the data directory " + directory + " is in use by another process",
-                    "stop that process, or use another directory");
+            throw DirectoryErrors.inUse(directory);
         }
         return channel;
     }

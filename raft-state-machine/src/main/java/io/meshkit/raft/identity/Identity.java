@@ -71,14 +71,11 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
         }
         String format = fields.getOrDefault("format", "");
         if (!format.matches("\\d+")) {
-            throw new CorruptionException(file, "it names no format");
+            throw new CorruptionException(file, "its format version is missing or invalid");
         }
         if (!format.equals(Integer.toString(ORIGINAL_FORMAT))
                 && !format.equals(Integer.toString(FEATURE_LEVEL_FORMAT))) {
-            throw new StartupException(
-                    file + " has format " + format + ", this version knows " + ORIGINAL_FORMAT + " and "
-                            + FEATURE_LEVEL_FORMAT,
-                    "start it with the version that wrote it, or a newer one");
+            throw DirectoryErrors.unsupportedFormat(file, format);
         }
         try {
             return Optional.of(new Identity(
@@ -87,19 +84,17 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
                     Phase.valueOf(fields.getOrDefault("phase", "").toUpperCase(Locale.ROOT)),
                     Integer.parseInt(format)));
         } catch (IllegalArgumentException e) {
-            throw new CorruptionException(file, "it does not name a cluster, a node and a phase", e);
+            throw new CorruptionException(file, "its cluster, node or phase field is missing or invalid", e);
         }
     }
 
     /** Throws unless the cluster id and the node id match the configuration. */
     void requireMatches(ReplicaConfig config) throws StartupException {
         if (!clusterId.equals(config.clusterId())) {
-            throw wrongClusterError(config, clusterId.toString());
+            throw DirectoryErrors.wrongCluster(config, clusterId.toString());
         }
         if (!node.equals(config.self())) {
-            throw new StartupException(
-                    config.directory() + " belongs to node " + node + ", not to " + config.self(),
-                    "check the configured data directory and node id");
+            throw DirectoryErrors.wrongNode(config, node);
         }
     }
 
@@ -119,15 +114,9 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
                             .filter(i -> configuredClusterId.charAt(i) != storedClusterId.charAt(i))
                             .count()
                     > configuredClusterId.length() / 4) {
-                throw wrongClusterError(config, storedClusterId);
+                throw DirectoryErrors.wrongCluster(config, storedClusterId);
             }
         }
-    }
-
-    private static StartupException wrongClusterError(ReplicaConfig config, String clusterId) {
-        return new StartupException(
-                config.directory() + " belongs to cluster " + clusterId + ", not to " + config.clusterId(),
-                "check the configured data directory and cluster id");
     }
 
     /** Writes the identity, durably. */

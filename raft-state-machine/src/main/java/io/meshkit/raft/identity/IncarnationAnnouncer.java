@@ -137,9 +137,9 @@ final class IncarnationAnnouncer {
     private void recordIfForbidden(NodeId member, Throwable failure) {
         Throwable cause = ReplicaErrors.unwrap(failure);
         if (cause instanceof RegistryException error && error.code() == ErrorCode.FORBIDDEN) {
-            String text = error.detail().getMessage() + "; " + error.detail().getHint();
+            String text = error.detail().getMessage() + ". " + error.detail().getHint();
             if (refusals.put(member, text) == null) {
-                LOG.error("{} refuses this node: {}", member, text);
+                LOG.error("Member {} refuses this node: {}", member, text);
             }
         }
     }

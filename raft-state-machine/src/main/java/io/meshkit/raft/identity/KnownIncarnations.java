@@ -76,17 +76,13 @@ final class KnownIncarnations {
         LastStart recordedStart = lastStarts.get(member);
         if (recordedStart != null) {
             if (startHistory.removalIndex() < recordedStart.removalIndex()) {
-                return Optional.of("its data are from before log index " + recordedStart.removalIndex()
+                return Optional.of("its data is from before log index " + recordedStart.removalIndex()
                         + ", at which it rejoined the quorum or the quorum was recovered");
             }
             if (startHistory.removalIndex() == recordedStart.removalIndex()
                     && !startHistory.containsStart(recordedStart.startNumber(), recordedStart.id())) {
                 // The directory lacks the recorded start: it has fewer starts, or a different one under that number.
-                return Optional.of("it has been started since then: " + recordedStart.startNumber()
-                        + " times, of which its data know "
-                        + (startHistory.count() < recordedStart.startNumber()
-                                ? "only " + startHistory.count()
-                                : "others"));
+                return Optional.of("the node has been started " + recordedStart.startNumber() + " times, but its data directory records " + (startHistory.count() < recordedStart.startNumber() ? "only " + startHistory.count() + " of those starts" : "different starts"));
             }
         }
         if (startHistory.count() > 0) {

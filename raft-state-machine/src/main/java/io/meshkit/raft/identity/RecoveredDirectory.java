@@ -38,10 +38,6 @@ public final class RecoveredDirectory {
             "identity|starts|known-starts|spare|high-water-mark|raft|db|applying|corrupted|skip-entry-\\d+|"
                     + MARKER.pattern());
 
-    private static final String HINT = "move the directory away. If the recovered quorum is serving, start this node"
-            + " with an empty one, and it copies the data from the other members. Otherwise unpack this node's"
-            + " recovered files again";
-
     private RecoveredDirectory() {}
 
     /**
@@ -84,15 +80,11 @@ public final class RecoveredDirectory {
                         Files.delete(directory.resolve(MARKER_PREFIX + index));
                     }
                 } else if (hasPreRecoveryStartHistory(directory)) {
-                    throw new StartupException(
-                            mixedFilesMessage(directory) + ": the former ones were copied over it", HINT);
+                    throw DirectoryErrors.overwrittenByOldFiles(directory);
                 }
             }
         } catch (IOException e) {
-            throw new StartupException(
-                    "the recovered files in " + directory + " cannot be used: " + e,
-                    "check the disk and the directory's owner",
-                    e);
+            throw DirectoryErrors.recoveredFilesUnusable(directory, e);
         }
     }
 
@@ -101,13 +93,8 @@ public final class RecoveredDirectory {
         if (RecoveryManifest.existsIn(directory)
                 ? !leftovers(directory, verifiedManifest(directory)).isEmpty()
                 : hasPreRecoveryStartHistory(directory)) {
-            throw new StartupException(
-                    mixedFilesMessage(directory), "recover from another member's directory or from a backup");
+            throw DirectoryErrors.sourceWithMixedFiles(directory);
         }
-    }
-
-    private static String mixedFilesMessage(Path directory) {
-        return "the data directory " + directory + " mixes files from before and after a recovery";
     }
 
     private static void setLeftoversAside(Path directory) throws StartupException, IOException {
@@ -118,11 +105,7 @@ public final class RecoveredDirectory {
         if (hasLog && recoveryMarkerIndexes(directory).stream().anyMatch(index -> index >= manifest.index())) {
             // The directory has a Raft log, and this recovery or a later one has already been started in it. If a
             // majority went back to the recovered files, the quorum would lose writes and repeat fencing tokens.
-            throw new StartupException(
-                    "the files of a recovery were unpacked over newer data in " + directory
-                            + ": this node has already run since that recovery",
-                    "move the directory away and start this node with an empty one, so that it copies the data from"
-                            + " the other members. If a majority was overwritten, recover the quorum again");
+            throw DirectoryErrors.unpackedOverNewerData(directory);
         }
         Path leftoversDirectory = directory.resolve("before-recovery-" + manifest.index());
         for (int attempt = 2; Files.exists(leftoversDirectory); attempt++) {
@@ -134,7 +117,8 @@ public final class RecoveredDirectory {
         if (!leftovers.isEmpty()) {
             DurableFiles.syncTree(leftoversDirectory);
             LOG.warn(
-                    "the recovered files were unpacked over a former member's data directory. Its remaining {} files"
+                    "The recovered files were unpacked over a former member's data directory. Its"
+                        + " remaining {} files"
                             + " were moved to {}, which you can delete",
                     leftovers.size(),
                     leftoversDirectory);
@@ -156,10 +140,7 @@ public final class RecoveredDirectory {
             manifest.verify(directory);
             return manifest;
         } catch (CorruptionException e) {
-            throw new StartupException(
-                    e.getMessage() + ". The recovered files were damaged, or files from before the recovery were copied"
-                            + " over them",
-                    HINT);
+            throw DirectoryErrors.recoveredFilesDamaged(e);
         }
     }
 

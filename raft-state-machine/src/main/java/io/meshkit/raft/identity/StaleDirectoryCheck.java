@@ -94,23 +94,19 @@ public final class StaleDirectoryCheck {
             } else if (announcedHistory.count() == 0) {
                 // An empty start history means that the member has no usable data directory.
                 if (membersWithoutData.add(member)) {
-                    LOG.warn("{} is running, but has lost its data", member);
+                    LOG.warn("Member {} is running, but has lost its data; it cannot vote until it has rejoined", member);
                     membersWithoutData.describeLostMajority(membership).ifPresent(LOG::error);
                 }
             } else if (reportedStaleMembers.add(member)) {
                 LOG.error(
-                        "{} was started on an old copy of its data directory: {}. If a majority works with old copies, what"
-                                + " was acknowledged since they were made is lost",
+                        "Member {} was started on an old copy of its data directory: {}. If a majority of the"
+                        + " members runs on old copies, all writes since the copies were taken are lost",
                         member,
                         objection.get());
             }
             return objection;
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.INTERNAL,
-                    "the start of " + member + " cannot be recorded: " + e.getMessage(),
-                    "check the disk of this node",
-                    e);
+            throw DirectoryErrors.startNotRecorded(member, e);
         }
     }
 
@@ -149,7 +145,8 @@ public final class StaleDirectoryCheck {
             return;
         }
         LOG.error(
-                "the data directory is an old copy, says {}: {}. This node will not vote, and will rejoin without this"
+                "Member {} reports that this node's data directory is an old copy: {}. This node will"
+                        + " not vote, and will rejoin without this"
                         + " data",
                 reporter,
                 reason);
@@ -180,7 +177,7 @@ public final class StaleDirectoryCheck {
             return;
         }
         gate.markRejoined();
-        LOG.info("{} is a member of the quorum again", self);
+        LOG.info("Node {} is a member of the quorum again", self);
     }
 
     /** Returns the log index at which this member was removed from the quorum, if it is rejoining. */
@@ -202,7 +199,8 @@ public final class StaleDirectoryCheck {
         return gate.isOpen()
                 ? Optional.empty()
                 : Optional.of(
-                        "it has no vote yet: too few of the others answer on their node-to-node ports; start them, or"
+                        "it has no vote yet: too few other members respond on their node-to-node ports; start"
+                        + " them, or"
                                 + " check the network between them");
     }
 }

@@ -40,7 +40,7 @@ final class TermVoteFile {
         }
         if (!fields.getProperty("term", "").matches("\\d{1,18}")
                 || !fields.getProperty("votedFor", "?").matches("[\\w.-]*")) {
-            throw new CorruptionException(file, "it does not hold a term and a vote");
+            throw new CorruptionException(file, "its Raft term or vote is missing or invalid");
         }
         if (!isCurrent.test(Long.parseLong(fields.getProperty("term", "")), fields.getProperty("votedFor", ""))) {
             throw new CorruptionException(file, "it does not hold the newest term and vote of this member");

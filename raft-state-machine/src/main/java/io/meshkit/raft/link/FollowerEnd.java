@@ -55,7 +55,7 @@ final class FollowerEnd extends LinkEnd {
                         context.channel(),
                         Frames.allocate(context.channel(), kind, Long.BYTES).writeLong(term));
             }
-            default -> throw new IOException("a request of unknown kind " + kind);
+            default -> throw new IOException("received a Raft request of unknown type " + kind);
         }
     }
 

@@ -89,7 +89,8 @@ public final class HandshakeLimit extends ChannelInboundHandlerAdapter {
                 .getFirst();
         pending.remove(victim);
         LOG.warn(
-                "closed a connection from {} on the Raft port, because {} TLS handshakes are unfinished",
+                "Closed a connection from {} on the Raft port, because the limit of {} pending TLS"
+                        + " handshakes was reached",
                 victim.remoteAddress(),
                 HANDSHAKES_MAX);
         // Accepting faster than the workers close would use up the descriptors after all.

@@ -216,7 +216,7 @@ final class LeaderEnd extends LinkEnd {
             metrics.onRequestSuccess(follower, reply.getIsHearbeat());
             sendEntries();
         } else {
-            throw new IOException("a reply of unknown kind " + kind);
+            throw new IOException("received a Raft reply of unknown type " + kind);
         }
     }
 
@@ -233,7 +233,7 @@ final class LeaderEnd extends LinkEnd {
             pendingTermQueries
                     .remove()
                     .term()
-                    .completeExceptionally(new IOException("the link to " + follower + " has ended"));
+                    .completeExceptionally(new IOException("the Raft connection to " + follower + " was closed"));
         }
     }
 

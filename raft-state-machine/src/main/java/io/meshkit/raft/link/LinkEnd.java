@@ -24,7 +24,7 @@ abstract class LinkEnd extends SimpleChannelInboundHandler<ByteBuf> {
     /** Logs at debug level only: Ratis falls back to gRPC, and reports the failure if it occurs there too. */
     @Override
     public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.debug("closing the link with {}", context.channel().remoteAddress(), cause);
+        LOG.debug("Closing the link with {}", context.channel().remoteAddress(), cause);
         var unused = context.close();
     }
 }

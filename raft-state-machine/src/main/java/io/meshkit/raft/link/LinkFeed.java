@@ -110,7 +110,7 @@ final class LinkFeed {
         }
         // Check the term after reading the entries. If a later term has begun, they may have come from another leader.
         if (!appender.isRunning() || appender.getServer().getInfo().getCurrentTerm() != header.getLeaderTerm()) {
-            throw new IOException("this member no longer leads");
+            throw new IOException("this member is no longer the leader");
         }
         return request.build();
     }
@@ -119,10 +119,10 @@ final class LinkFeed {
         if (!reply.getServerReply()
                 .getReplyId()
                 .equals(header.getServerRequest().getReplyId())) {
-            throw new IOException("another member has answered for " + follower.getId());
+            throw new IOException("a different member responded at the address of " + follower.getId());
         }
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
-            throw new IOException("the follower has answered " + reply.getResult());
+            throw new IOException("the follower rejected an append with " + reply.getResult());
         }
         // A follower has stored every entry that it has committed. Its replies for them may have been lost with an
         // earlier link, and it refuses to append committed entries again.

@@ -110,7 +110,7 @@ public final class FailedEntries {
         file.get(DESCRIPTION_OFFSET, text);
         long index = file.getLong(SUSPECT_INDEX_OFFSET) - 1;
         return Optional.of(
-                "this node has stopped " + file.getInt(HALT_COUNT_OFFSET) + " times while applying log entry " + index
+                "This node has stopped " + file.getInt(HALT_COUNT_OFFSET) + " times while applying log entry " + index
                         + ", and will try it again. The entry holds: " + new String(text, StandardCharsets.UTF_8)
                         + ". If the node ran out of memory, start it with a larger heap (-Xmx). If another member has applied"
                         + " the entry, replace this member. If no member can apply it, stop them all, create the empty file "
@@ -159,7 +159,7 @@ public final class FailedEntries {
             throw new IllegalStateException("log entry " + index + " cannot be skipped, because this member has"
                     + " applied a part of it: start the member with a larger heap, or replace it");
         }
-        LOG.warn("skipping log entry {}, because the data directory has the file {}{}", index, SKIP_PREFIX, index);
+        LOG.warn("Skipping log entry {}, because the data directory has the file {}{}", index, SKIP_PREFIX, index);
         return LogEntry.newBuilder().setFormat(RegistryStateMachine.LOG_FORMAT).build();
     }
 

@@ -151,7 +151,7 @@ public final class HighWaterMark implements AutoCloseable {
                 isFailing = false;
             } catch (UncheckedIOException e) {
                 if (!isFailing) {
-                    LOG.warn("failed to sync {}; will retry every second. Check this disk", path, e);
+                    LOG.warn("Failed to sync {}; will retry every second. Check this disk", path, e);
                 }
                 isFailing = true;
             }

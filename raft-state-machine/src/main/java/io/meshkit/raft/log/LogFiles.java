@@ -139,11 +139,11 @@ public final class LogFiles {
         }
         // Remove a log that ends before the store's position, or has another term there: the store is newer.
         if (lastIndex < appliedPosition.index()) {
-            removeAll("it ends at index " + lastIndex);
+            removeAll("the log ends at index " + lastIndex);
         } else if (firstIndex <= appliedPosition.index()) {
             OptionalLong term = termAtAppliedIndex(newestEntries);
             if (term.isPresent() && term.getAsLong() != appliedPosition.term()) {
-                removeAll("its entry there is of term " + term.getAsLong());
+                removeAll("the entry at the last applied index has the conflicting term " + term.getAsLong());
             }
         }
     }
@@ -210,7 +210,8 @@ public final class LogFiles {
                 }
             } else if (lastIndex < nextFileFirstIndex && nextFileFirstIndex <= appliedPosition.index() + 1) {
                 LOG.warn(
-                        "removing the Raft log below index {}: it has a gap there, and the store is at {}",
+                        "Removing the Raft log below index {}: it has a gap there. No data is lost, because"
+                        + " the store has applied the log up to {}",
                         nextFileFirstIndex,
                         appliedPosition);
                 remove(files.subList(0, i + 1));
@@ -293,8 +294,8 @@ public final class LogFiles {
 
     private static void warnOfCoveredDamage(SegmentFile file, SegmentEntries entries, long lastRemovedIndex) {
         LOG.warn(
-                "CORRUPTION: {} is damaged at byte {}. Removing the Raft log up to index {}, which the store"
-                        + " covers. Check this disk",
+                "CORRUPTION: {} is damaged at byte {}. Removing the Raft log up to index {}, which"
+                        + " has already been applied. Check this disk",
                 file.path(),
                 entries.endOffset(),
                 lastRemovedIndex);
@@ -302,8 +303,8 @@ public final class LogFiles {
 
     private static void warnOfTruncation(SegmentFile file, SegmentEntries entries) {
         LOG.warn(
-                "truncating {} at byte {}, after index {}: the entry there is incomplete, as it is if the member went"
-                        + " down while writing it",
+                "Truncating {} at byte {}, after index {}: the entry there is incomplete, which is"
+                        + " expected after a crash during a write",
                 file.path(),
                 entries.endOffset(),
                 entries.next() - 1);
@@ -311,7 +312,8 @@ public final class LogFiles {
 
     private void removeAll(String reason) throws IOException {
         LOG.warn(
-                "removing the Raft log in {}: {}, and the store is at {}. The store has all the data that is needed",
+                "Removing the Raft log in {}: {}, and the store has applied entries up to {}. No data"
+                        + " is lost",
                 directory,
                 reason,
                 appliedPosition);

@@ -111,7 +111,7 @@ public final class MemoryReplica implements Replica {
             try {
                 return CompletableFuture.completedFuture(apply(entry));
             } catch (RuntimeException | Error e) {
-                fatalHandler.fatal("an entry cannot be applied", e);
+                fatalHandler.fatal("a log entry cannot be applied", e);
                 throw e;
             }
         }
@@ -256,8 +256,8 @@ public final class MemoryReplica implements Replica {
     private static <T> CompletableFuture<T> singleMemberFailure() {
         return CompletableFuture.failedFuture(RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "a registry in memory has one member",
-                "start a quorum: omnirelay quorum up"));
+                "an in-memory registry has only one member, and does not support this operation",
+                "To start a quorum, run: omnirelay quorum up"));
     }
 
     @Override
@@ -274,7 +274,7 @@ public final class MemoryReplica implements Replica {
         leaderChange.cancel(false);
         sweeper.close();
         proposer.close();
-        progress.close(ReplicaErrors.noLeader("this node is shutting down", Optional.empty()));
+        progress.close(ReplicaErrors.shuttingDown(Optional.empty()));
         executor.shutdown();
     }
 }

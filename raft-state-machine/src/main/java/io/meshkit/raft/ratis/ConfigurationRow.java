@@ -80,7 +80,8 @@ final class ConfigurationRow {
         // Ratis reads it from there; if not, it must not be used.
         if (fileConfigIndex < storeConfigIndex || fileConfigIndex > applied.index() || contentDiffers) {
             LOG.info(
-                    "the members as of index {} come from the store; Ratis's file had those of {}",
+                    "Restoring the membership of log index {} from the store; the Raft configuration file"
+                        + " was at index {}",
                     storeConfigIndex,
                     fileConfigIndex);
             DurableFiles.replace(directory.resolve(FILE), row);
@@ -102,7 +103,7 @@ final class ConfigurationRow {
             return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
                     .filter(LogEntryProto::hasConfigurationEntry);
         } catch (InvalidProtocolBufferException e) {
-            LOG.warn("{} cannot be read", file, e);
+            LOG.warn("Failed to parse the Raft configuration file {}; ignoring it", file, e);
             return Optional.empty();
         }
     }

@@ -7,6 +7,6 @@ final class EntryTooLargeException extends IOException {
     private static final long serialVersionUID = 1L;
 
     EntryTooLargeException(int bytes, int bytesMax) {
-        super("a log entry of " + bytes + " bytes, at most " + bytesMax + " are allowed");
+        super("a log entry of " + bytes + " bytes exceeds the limit of " + bytesMax);
     }
 }

@@ -90,7 +90,7 @@ final class InstallFinisher {
                             NotificationProto.newBuilder().setFirstAvailableTermIndex(leaderFirstEntry.toProto()))
                     .build());
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the fetched checkpoint is not installed yet; will retry", e);
+            LOG.warn("Failed to finish installing the downloaded snapshot; will retry", e);
         }
     }
 }

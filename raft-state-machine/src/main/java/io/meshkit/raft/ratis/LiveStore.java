@@ -83,7 +83,7 @@ final class LiveStore implements AutoCloseable {
         try {
             withStore(store -> {
                 if (StateRows.hasPartialEntry(store)) {
-                    throw new StorageException("a log entry is applied only in part; try again");
+                    throw new StorageException("the store is in the middle of applying a log entry; try again");
                 }
                 store.checkpoint(directory);
             });
@@ -104,7 +104,7 @@ final class LiveStore implements AutoCloseable {
                 generation.store.verify(bytes -> {
                     bytesRead.accept(bytes);
                     if (generation != currentGeneration) {
-                        throw new StorageException("the store was replaced");
+                        throw new StorageException("the store was replaced by a snapshot from another member; try again");
                     }
                 });
                 return;

@@ -34,7 +34,8 @@ record LogPurge(RaftLog log, Path directory, SnapshotPolicy policy) {
         try {
             return LogSize.lastIndexBefore(directory, policy.logBytesKept());
         } catch (IOException e) {
-            LOG.warn("the size of the Raft log in {} is not known; it is kept by its number of entries", directory, e);
+            LOG.warn("Failed to measure the Raft log in {}; this purge ignores raft.log-bytes-kept and"
+                        + " only counts entries", directory, e);
             return -1;
         }
     }

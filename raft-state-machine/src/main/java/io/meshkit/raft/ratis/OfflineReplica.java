@@ -146,7 +146,7 @@ public final class OfflineReplica implements AutoCloseable {
             // Name the survivor's files in the message, not their temporary copies.
             String message =
                     String.valueOf(damage.get().getMessage()).replace(store.toString(), storeSource.toString());
-            throw new StartupException(message, StartupException.LOST_DATA_HINT, e);
+            throw RatisErrors.sourceDamaged(message, e);
         }
     }
 
@@ -155,7 +155,7 @@ public final class OfflineReplica implements AutoCloseable {
             throws StartupException, IOException {
         Optional<String> versionError = state.checkStoreVersion(store);
         if (versionError.isPresent()) {
-            throw new StartupException(versionError.get(), "recover with that version");
+            throw RatisErrors.sourceOfNewerVersion(versionError.get());
         }
         boolean isIntact = true;
         try {

@@ -83,6 +83,6 @@ final class ProgressWatch {
 
     private String describe() {
         return "it has applied nothing for " + STUCK_MS / 1000 + " s: it is at log index "
-                + progress.applied().index() + ", the leader has committed " + leaderCommitIndex;
+                + progress.applied().index() + ", but the leader has committed " + leaderCommitIndex;
     }
 }

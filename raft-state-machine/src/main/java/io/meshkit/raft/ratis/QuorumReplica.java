@@ -246,7 +246,7 @@ public final class QuorumReplica implements RatisReplica {
             return new QuorumReplica(config, dependencies, core, probe);
         } catch (IOException | RuntimeException e) {
             core.close();
-            throw new StartupException("the replica could not be started", "see the cause", e);
+            throw RatisErrors.startFailed(e);
         }
     }
 
@@ -493,7 +493,7 @@ public final class QuorumReplica implements RatisReplica {
                 .getServerRpc()
                 .handleException(
                         RatisSettings.peerId(member),
-                        new IOException("the connections are being" + " re-established"),
+                        new IOException("the connections are being re-established"),
                         true);
     }
 
@@ -529,7 +529,7 @@ public final class QuorumReplica implements RatisReplica {
         core.leaderSignal().close();
         proposer.close();
         readBarrier.close();
-        core.progress().close(ReplicaErrors.noLeader("this node is shutting down", leadership.otherLeader()));
+        core.progress().close(ReplicaErrors.shuttingDown(leadership.otherLeader()));
         core.close();
     }
 }

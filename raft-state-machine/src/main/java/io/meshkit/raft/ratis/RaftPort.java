@@ -108,7 +108,7 @@ final class RaftPort {
             }
             // Without a status, the peer has presented no certificate, although every member must.
             return revocationStatus == null
-                    ? Optional.of("a member shows a certificate")
+                    ? Optional.of("the Raft port requires a member's client certificate")
                     : revocationStatus.rejectionReason();
         }
 
@@ -117,7 +117,7 @@ final class RaftPort {
             Optional<String> rejectionReason = certificateRejectionReason();
             // Only fault injection (a chaos experiment) disallows a message from an accepted certificate.
             return rejectionReason.isEmpty() && revocationCheck != null && !revocationCheck.allowsMessage()
-                    ? Optional.of("dropped by an experiment")
+                    ? Optional.of("the message was dropped by a chaos experiment")
                     : rejectionReason;
         }
 
@@ -151,7 +151,7 @@ final class RaftPort {
                 ServerCall<ReqT, RespT> call, Metadata headers, ServerCallHandler<ReqT, RespT> next) {
             String service = call.getMethodDescriptor().getServiceName();
             if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
-                return denyCall(call, "the Raft port serves the members' protocol only");
+                return denyCall(call, "the Raft port accepts only Raft calls between members");
             }
             CheckedPeer sender =
                     new CheckedPeer(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION), followerAppends);
@@ -197,15 +197,15 @@ final class RaftPort {
             if (rejectionReason.isPresent()) {
                 replies.refuse(rejectionReason.get());
             } else if (message instanceof RequestVoteRequestProto && !voteGate.awaitOpen(VOTE_WAIT_MS)) {
-                replies.refuse("this member has no vote now");
+                replies.refuse("this member cannot vote until a majority has confirmed that its data directory is current");
             } else if (message instanceof RequestVoteRequestProto vote && isFromUnhealthyCandidate(vote)) {
-                replies.refuse("the candidate has reported that another member should lead");
+                replies.refuse("vote refused: the candidate has reported a disk or network problem");
             } else if (message instanceof StartLeaderElectionRequestProto
                     && diskMonitor.status().ownReport().avoidsLeading()) {
-                replies.refuse("this member cannot lead well now");
+                replies.refuse("this member declines the leadership because of a disk or network problem");
             } else if (message instanceof StartLeaderElectionRequestProto
                     && !voteGate.awaitOpenAfterRejoin(VOTE_WAIT_MS)) {
-                replies.refuse("this member has no vote yet, so it cannot lead");
+                replies.refuse("this member cannot become the leader, because it is not allowed to vote yet");
             } else {
                 super.onMessage(message);
             }

@@ -104,7 +104,7 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
                     return isEarlierTimer
                             ? createSnapshot()
                             : CompletableFuture.failedFuture(
-                                    ReplicaErrors.internal("the snapshot could not be taken", cause.get(), false));
+                                    RatisErrors.snapshotFailed(cause.get()));
                 });
     }
 
@@ -115,8 +115,7 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
         }
         @Nullable RaftPeer peer = division.getRaftConf().getPeer(RatisSettings.peerId(target));
         if (peer == null) {
-            return CompletableFuture.failedFuture(RegistryException.of(
-                    ErrorCode.NOT_FOUND, target + " is not a voting member", "name one of the quorum's voters"));
+            return CompletableFuture.failedFuture(RatisErrors.notAVoter(target));
         }
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 clientId, self(), groupId(), callIds.incrementAndGet(), peer.getId(), deadlineMs);
@@ -128,11 +127,7 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
             if (cause instanceof NotLeaderException || cause instanceof LeaderNotReadyException) {
                 throw new CompletionException(leadership.notLeaderError());
             }
-            throw new CompletionException(RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "leadership could not be transferred to " + target + ": " + cause.getMessage(),
-                    "check that it is reachable and up to date",
-                    cause));
+            throw new CompletionException(RatisErrors.transferFailed(target, cause));
         });
     }
 
@@ -162,16 +157,13 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
         if (cause instanceof NotLeaderException || cause instanceof LeaderNotReadyException) {
             return ReplicaErrors.leadershipLost(leadership.otherLeader(), cause);
         }
-        String message;
         if (cause instanceof ReconfigurationInProgressException) {
-            message = "another change of members is in progress";
-        } else if (cause instanceof ReconfigurationTimeoutException) {
-            message = "the new member did not answer, or made no progress";
-        } else {
-            message = "Raft refuses the change of members: " + cause.getMessage();
+            return RatisErrors.membershipChangeInProgress(cause);
         }
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED, message, "check the members and their logs, then try again", cause);
+        if (cause instanceof ReconfigurationTimeoutException) {
+            return RatisErrors.newMemberTimedOut(cause);
+        }
+        return RatisErrors.membershipChangeRejected(cause);
     }
 
     private static List<RaftPeer> peers(List<Member> members, Member.Role role) {
@@ -186,10 +178,10 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
             return ReplicaErrors.unwrap(failure);
         }
         if (reply == null) {
-            return new IllegalStateException("Ratis gave no reply");
+            return new IllegalStateException("the Raft library returned no reply");
         }
         if (!reply.isSuccess() && reply.getException() == null) {
-            return new IllegalStateException("Ratis refused: " + reply);
+            return new IllegalStateException("the Raft library rejected the request: " + reply);
         }
         return reply.getException();
     }

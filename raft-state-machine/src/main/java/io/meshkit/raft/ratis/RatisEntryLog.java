@@ -109,13 +109,13 @@ final class RatisEntryLog implements EntryLog {
         if (failure != null) {
             failProposal(message, failure);
         } else if (reply == null) {
-            failProposal(message, new IllegalStateException("Ratis gave no reply"));
+            failProposal(message, new IllegalStateException("the Raft library returned no reply"));
         } else if (reply.getException() != null) {
             failProposal(message, reply.getException());
         } else if (!message.outcomes().isDone()) {
             // Ratis reports success only after the entry was applied, which completes its outcomes. So this case is a
             // bug.
-            failProposal(message, new IllegalStateException("replied but not applied: " + message));
+            failProposal(message, new IllegalStateException("the Raft library reported success for an entry that was not applied: " + message));
         }
     }
 

@@ -94,7 +94,7 @@ final class RatisLeadership implements Leadership.Source {
         }
         if (!info.isLeaderReady()) {
             // Until its first commit in this term, a leader's commit index may miss earlier leaders' commits.
-            throw ReplicaErrors.noLeader("this node leads, but is not ready yet", leader());
+            throw ReplicaErrors.leaderNotReady(leader());
         }
         long committedIndex = division.getRaftLog().getLastCommittedIndex();
         List<Set<NodeId>> voters = voters();
@@ -122,7 +122,7 @@ final class RatisLeadership implements Leadership.Source {
 
     @Override
     public RegistryException notLeaderError() {
-        return ReplicaErrors.noLeader("this node does not lead", otherLeader());
+        return ReplicaErrors.notLeader(otherLeader());
     }
 
     private static List<Set<NodeId>> votersOf(RaftConfiguration configuration) {

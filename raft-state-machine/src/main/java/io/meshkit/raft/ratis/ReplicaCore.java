@@ -79,7 +79,7 @@ record ReplicaCore(
             throw e;
         } catch (IOException | RuntimeException e) {
             closeAll(openResources);
-            throw toStartupException(e);
+            throw RatisErrors.startFailed(ReplicaErrors.unwrap(e));
         }
     }
 
@@ -110,7 +110,7 @@ record ReplicaCore(
         openResources.push(liveStore);
         Optional<String> versionError = dependencies.state().checkStoreVersion(store);
         if (versionError.isPresent()) {
-            throw new StartupException(versionError.get(), "the data are unchanged");
+            throw RatisErrors.storeOfNewerVersion(versionError.get());
         }
         dataDirectory.recordFeatureLevel(dependencies.state().featureLevel(store));
         LogPosition applied = AppliedRow.read(store);
@@ -211,33 +211,23 @@ record ReplicaCore(
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(config.bindHost(), self.port()));
         } catch (IOException | IllegalArgumentException e) {
-            throw new StartupException(
-                    "the Raft port " + self.port() + " on " + config.bindHost() + " cannot be bound: " + e.getMessage(),
-                    "stop what uses it, or configure another",
-                    e);
+            throw RatisErrors.portUnavailable(config, e);
         }
     }
 
     private static void requireReadableTls(ReplicaConfig config) throws StartupException {
         if (config.tls().isEmpty()) {
             LOG.warn(
-                    "the Raft port {} is not protected by TLS",
+                    "The Raft port {} is not protected by TLS; Raft traffic is unencrypted and unauthenticated",
                     config.selfMember().address());
             return;
         }
         RaftTls tls = config.tls().get();
         for (Path file : List.of(tls.certificateChain(), tls.privateKey(), tls.certificateAuthority())) {
             if (!Files.isReadable(file)) {
-                throw new StartupException(
-                        "the Raft TLS file " + file + " cannot be read", "create it, or name another");
+                throw RatisErrors.tlsFileUnreadable(file);
             }
         }
-    }
-
-    private static StartupException toStartupException(Exception failure) {
-        Throwable cause = ReplicaErrors.unwrap(failure);
-        return new StartupException(
-                "the replica could not be started: " + cause.getMessage(), "see the cause in the log", cause);
     }
 
     private static void closeAll(Deque<AutoCloseable> openResources) {
@@ -245,7 +235,7 @@ record ReplicaCore(
             try {
                 openResources.pop().close();
             } catch (Exception e) {
-                LOG.warn("closing failed", e);
+                LOG.warn("Failed to close a Raft resource; continuing to shut down", e);
             }
         }
     }

@@ -188,7 +188,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
                 .setStateMachineContext(message)
                 .build();
         if (!(message instanceof ProposedEntry)) {
-            return context.setException(new IOException("only this node's own proposer may write"));
+            return context.setException(new IOException("writes from external Raft clients are not allowed"));
         }
         int bytesMax = config.limits().logEntryBytesMax() - RaftLimits.ENVELOPE_BYTES / 2;
         if (message.size() > bytesMax) {
@@ -262,8 +262,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
         LogEntry entry = failedEntries.parse(
                 store, position.index(), logEntry.getLogData().asReadOnlyByteBuffer());
         if (entry.getFormat() != RegistryStateMachine.LOG_FORMAT) {
-            throw new IllegalStateException("the entry has format " + entry.getFormat() + ", this version knows "
-                    + RegistryStateMachine.LOG_FORMAT + ": a newer version must apply it");
+            throw new IllegalStateException("the entry has format " + entry.getFormat() + ", but this version supports format "
+                    + RegistryStateMachine.LOG_FORMAT + "; upgrade this node to a newer version");
         }
         List<CommandOutcome> outcomes;
         try {
@@ -352,7 +352,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
                         return termIndex(fetched.position());
                     } catch (IOException | RuntimeException e) {
                         CorruptionException.findIn(e).ifPresent(dependencies.fatalHandler()::corrupted);
-                        LOG.warn("could not fetch a checkpoint; will retry", e);
+                        LOG.warn("This node is too far behind and could not fetch a checkpoint (snapshot) from another"
+                        + " member; will retry", e);
                         throw new CompletionException(e);
                     }
                 },
@@ -396,7 +397,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         if (position.index() < progress.applied().index()) {
             // Readers may already have seen the applied state, so it must not go back. Ratis stops appends during an
             // install, so this is not expected.
-            throw new IllegalStateException("a snapshot at " + position + " is behind applied " + progress.applied());
+            throw new IllegalStateException("a snapshot at " + position + " is older than the applied position " + progress.applied());
         }
         OrderedStore newStore = installer.open(fetched.directory());
         dataDirectory.recordFeatureLevel(dependencies.state().featureLevel(newStore));
@@ -409,7 +410,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         latestSnapshot = snapshotInfo(position);
         dependencies.listener().onStateReplaced(position.index());
         progress.publish(dependencies.state().revision(newStore));
-        LOG.info("installed a snapshot at {} from {}", position, fetched.directory());
+        LOG.info("Installed a snapshot at {} from {}", position, fetched.directory());
     }
 
     // --- Events ---
@@ -421,13 +422,14 @@ final class ReplicaStateMachine extends BaseStateMachine {
             // data directory is not a stale copy, and its vote must be durable.
             if (!voteGate.awaitOpen(VOTE_GATE_WAIT_MS)) {
                 // Ratis offers no way to give up the leadership here.
-                dependencies.fatalHandler().restart("it was elected while no majority knows its data directory");
-                throw new IllegalStateException("cannot lead: no majority knows this member's data directory");
+                dependencies.fatalHandler().restart("it was elected leader before a majority had confirmed that its data directory is current");
+                throw new IllegalStateException("cannot become the leader: no majority has confirmed that this member's data"
+                        + " directory is current");
             }
             try {
                 termVoteGuard.ensureDurable();
             } catch (IOException e) {
-                throw new IllegalStateException("cannot lead: the vote for itself is not durable", e);
+                throw new IllegalStateException("cannot become the leader: failed to sync this member's vote to disk", e);
             }
         }
         leaderSignal.observe(Optional.of(new NodeId(leader.toString())));
@@ -458,7 +460,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         if (dataDirectory.isRejoining()) {
             // Ratis stops a member that stands for election from outside the configuration, as after an interrupted
             // repair.
-            LOG.warn("Ratis has stopped this member before it has rejoined; restarting the node");
+            LOG.warn("Raft shut down before this member had rejoined the quorum; restarting the node");
             dependencies.fatalHandler().restartOnPurpose();
         } else if (!members.members().isEmpty() && !members.contains(config.self())) {
             dependencies.fatalHandler().removed(config.self());
@@ -466,7 +468,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
             dependencies
                     .fatalHandler()
                     .fatal(
-                            "Ratis has stopped this member: it failed, or it was removed from the quorum",
+                            "Raft shut down unexpectedly: this member failed, or was removed from the quorum",
                             new IllegalStateException("last role: " + role.getRole()));
         }
     }
@@ -479,7 +481,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         try {
             DurableFiles.deleteTree(directory);
         } catch (IOException e) {
-            LOG.warn("could not delete the replaced store {}; will retry at the next start", directory, e);
+            LOG.warn("Could not delete the replaced store {}; will retry at the next start", directory, e);
         }
     }
 

@@ -80,13 +80,13 @@ final class SnapshotInstaller {
                 try {
                     position = download(source, downloadDirectory, applied, leaderFirstIndex);
                 } catch (IOException e) {
-                    LOG.warn("the checkpoint of {} cannot be used: {}", source, e.toString());
+                    LOG.warn("Failed to download a usable snapshot from {}, and discarded the download: {}", source, e.toString());
                     DurableFiles.deleteTree(downloadDirectory);
                     if (damagedCheckpointSources.size() > 1) {
                         throw new CorruptionException(
                                 DurableFiles.parentOf(downloadDirectory),
-                                "the checkpoints of " + damagedCheckpointSources
-                                        + " were both damaged once they were stored here");
+                                "the snapshots from " + damagedCheckpointSources
+                                        + " were both damaged after the download, which points to this node's disk");
                     }
                     continue;
                 }
@@ -130,15 +130,15 @@ final class SnapshotInstaller {
     private LogPosition download(NodeId source, Path downloadDirectory, LogPosition applied, long leaderFirstIndex)
             throws IOException {
         LOG.info(
-                "fetching a checkpoint from {}: applied {} here, the leader's log begins at {}",
+                "Fetching a checkpoint from {}: this node has applied {}, but the leader's log begins at {}",
                 source,
                 applied,
                 leaderFirstIndex);
         peers.fetchCheckpoint(source, downloadDirectory);
         LogPosition position = verify(source, downloadDirectory);
         if (position.index() < leaderFirstIndex - 1 || position.index() <= applied.index()) {
-            throw new IOException("the checkpoint of " + source + " is at " + position + ", but one from "
-                    + Math.max(leaderFirstIndex - 1, applied.index() + 1) + " on is needed");
+            throw new IOException("the snapshot from " + source + " is too old: it is at " + position + ", but log index "
+                    + Math.max(leaderFirstIndex - 1, applied.index() + 1) + " or later is needed");
         }
         // Sync again, because opening the store for verification has written new files.
         DurableFiles.syncTree(downloadDirectory);

@@ -89,7 +89,7 @@ final class SnapshotTrigger {
                 .thenCompose(flushed -> createSnapshot.get())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        LOG.warn("failed to take a scheduled snapshot", failure);
+                        LOG.warn("Failed to take a scheduled snapshot; the Raft log grows until one succeeds", failure);
                     }
                 });
     }

@@ -57,9 +57,9 @@ final class StoreDirectories {
         Path liveDirectory = hasPointer ? liveDirectory() : directory.resolve(directoryName(1));
         if (!(hasPointer && Files.isDirectory(liveDirectory)) && !stores().isEmpty()) {
             String missing = hasPointer
-                    ? "the one that " + LIVE + " names: " + liveDirectory.getFileName()
-                    : "a file " + LIVE + " that names the live one";
-            throw StartupException.corrupted(pointer, directory + " holds stores, but not " + missing);
+                    ? "the current one, " + liveDirectory.getFileName()
+                    : "the file " + LIVE + ", which identifies the current one";
+            throw StartupException.corrupted(pointer, directory + " contains store directories, but not " + missing);
         }
         if (!hasPointer) {
             DurableFiles.replace(pointer, directoryName(1));
@@ -106,7 +106,7 @@ final class StoreDirectories {
         }
         String name = Files.readString(pointer, StandardCharsets.ISO_8859_1).strip();
         if (!STORE_NAME.matcher(name).matches()) {
-            throw new CorruptionException(pointer, "it names no store");
+            throw new CorruptionException(pointer, "it does not contain the name of a store directory");
         }
         return directory.resolve(name);
     }
@@ -121,7 +121,7 @@ final class StoreDirectories {
         // Reads LIVE a second time, because installing a snapshot may have replaced the store since the first read.
         if (Files.notExists(liveDirectory) && liveDirectory.equals(liveDirectory())) {
             throw new CorruptionException(
-                    directory.resolve(LIVE), "it names " + liveDirectory + ", which does not exist");
+                    directory.resolve(LIVE), "it refers to " + liveDirectory + ", which does not exist");
         }
         return liveDirectory;
     }
@@ -138,7 +138,7 @@ final class StoreDirectories {
     Path makeLive(Path downloadDirectory) throws IOException {
         Matcher currentName = STORE_NAME.matcher(liveDirectory().getFileName().toString());
         if (!currentName.matches()) {
-            throw new IOException("no live store in " + directory);
+            throw new IOException("found no current store directory in " + directory);
         }
         Path newLiveDirectory = directory.resolve(directoryName(Long.parseLong(currentName.group(1)) + 1));
         DurableFiles.deleteTree(newLiveDirectory);

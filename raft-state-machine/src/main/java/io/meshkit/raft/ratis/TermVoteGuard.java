@@ -80,7 +80,7 @@ final class TermVoteGuard {
                 }
             }
         } catch (IOException e) {
-            fatalHandler.fatal("the Raft term and vote cannot be made durable in " + ratisDirectory, e);
+            fatalHandler.fatal("failed to sync the Raft term and vote to disk in " + ratisDirectory, e);
             throw e;
         }
     }

@@ -129,12 +129,11 @@ public final class ReadBarrier {
         }
         fail(
                 expiredReads,
-                ReplicaErrors.deadlineNotApplied("time ran out while the leader's term was being confirmed"));
+                ReplicaErrors.deadlineDuringRead());
         for (Round round : rounds) {
             long elapsedNanos = nowNanos - round.batch.startNanos();
             if (elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(roundTimeoutMs)) {
-                round.end(ReplicaErrors.noQuorum(
-                        "a majority did not confirm this leader's term in " + roundTimeoutMs + " ms"));
+                round.end(ReplicaErrors.majorityTimedOut(roundTimeoutMs));
             } else if (elapsedNanos >= HEDGE_DELAY_NANOS) {
                 round.hedge();
             }
@@ -329,8 +328,8 @@ public final class ReadBarrier {
                     }
                 }
                 case NEWER_TERM ->
-                    end(ReplicaErrors.noLeader("a newer leader may have been elected", Optional.empty()));
-                case UNREACHABLE -> end(ReplicaErrors.noQuorum("a majority does not confirm this leader's term"));
+                    end(ReplicaErrors.newerTermSeen());
+                case UNREACHABLE -> end(ReplicaErrors.majorityUnreachable());
             }
         }
 

@@ -1,4 +1,6 @@
 package io.meshkit.raft.writes;
+import static io.meshkit.v1.ErrorDetail.Applied.APPLIED_UNKNOWN;
+import static io.meshkit.v1.ErrorDetail.Applied.APPLIED_NO;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.RegistryStateMachine;
@@ -76,26 +78,24 @@ public final class Proposer {
                 ? limits.logEntryBytesMax() - RaftLimits.ENVELOPE_BYTES
                 : limits.commandBytesMax();
         if (sizeBytes > bytesMax) {
-            return CompletableFuture.failedFuture(ReplicaErrors.limitExceeded(
-                    "the mutation has " + sizeBytes + " bytes, at most " + bytesMax + " are allowed",
-                    "split it into several"));
+            return CompletableFuture.failedFuture(ReplicaErrors.mutationTooLarge(sizeBytes, bytesMax));
         }
         if (log.readiness() == EntryLog.Readiness.NOT_LEADER) {
-            return CompletableFuture.failedFuture(ReplicaErrors.noLeader("this node does not lead", log.leader()));
+            return CompletableFuture.failedFuture(ReplicaErrors.notLeader(log.leader()));
         }
         if (timeoutMs <= 0) {
-            return CompletableFuture.failedFuture(ReplicaErrors.deadlineNotApplied("the deadline has passed already"));
+            return CompletableFuture.failedFuture(ReplicaErrors.deadlineBeforeProposal());
         }
         Proposal proposal =
                 new Proposal(command, sizeBytes, Deadlines.after(nanoTime, timeoutMs), new CompletableFuture<>());
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(
-                        ReplicaErrors.noLeader("this node is shutting down", log.leader()));
+                        ReplicaErrors.shuttingDown(log.leader()));
             }
             if (!queue.offer(proposal, Deadlines.after(nanoTime, lingerMs))) {
                 return CompletableFuture.failedFuture(
-                        ReplicaErrors.overloaded(queue.size() + " mutations are waiting for replication"));
+                        ReplicaErrors.queueFull(queue.size()));
             }
         }
         packWaiting();
@@ -151,7 +151,7 @@ public final class Proposer {
             closed = true;
             queuedProposals = queue.removeAll();
         }
-        fail(queuedProposals, ReplicaErrors.noLeader("this node is shutting down", log.leader()));
+        fail(queuedProposals, ReplicaErrors.shuttingDown(log.leader()));
     }
 
     /** Returns how many entries may be in flight at present. */
@@ -186,7 +186,7 @@ public final class Proposer {
             }
         }
         failExpired(expired);
-        fail(rejectedProposals, ReplicaErrors.noLeader("this node does not lead", log.leader()));
+        fail(rejectedProposals, ReplicaErrors.notLeader(log.leader()));
         if (entry.isEmpty()) {
             return false;
         }
@@ -227,10 +227,7 @@ public final class Proposer {
         } else if (outcomes == null || outcomes.size() != proposals.size()) {
             fail(
                     proposals,
-                    ReplicaErrors.internal(
-                            "the entry's outcomes do not match its commands",
-                            new IllegalStateException("of " + proposals.size() + " commands"),
-                            true));
+                    ReplicaErrors.outcomesMissing(proposals.size()));
         } else {
             for (int i = 0; i < proposals.size(); i++) {
                 proposals.get(i).outcome().complete(outcomes.get(i));
@@ -241,31 +238,29 @@ public final class Proposer {
     private RegistryException toError(Throwable failure) {
         Throwable cause = ReplicaErrors.unwrap(failure);
         if (!(cause instanceof AppendException appendFailure)) {
-            // The last argument of internal() says whether the command may have been applied.
-            return ReplicaErrors.internal("the entry could not be appended", cause, true);
+            return ReplicaErrors.appendFailed(cause, APPLIED_UNKNOWN);
         }
         return switch (appendFailure.reason()) {
             case NOT_LEADER ->
                 appendFailure.mayBeAppended()
                         ? ReplicaErrors.leadershipLost(log.leader(), appendFailure)
-                        : ReplicaErrors.noLeader("this node does not lead", log.leader());
+                        : ReplicaErrors.notLeader(log.leader());
             case BUSY ->
                 appendFailure.mayBeAppended()
                         ? ReplicaErrors.leadershipLost(log.leader(), appendFailure)
-                        : ReplicaErrors.overloaded("the log has too many pending entries");
+                        : ReplicaErrors.tooManyPendingEntries();
             case TOO_LARGE ->
                 appendFailure.mayBeAppended()
-                        ? ReplicaErrors.internal("the entry could not be appended", appendFailure, true)
-                        : ReplicaErrors.limitExceeded(
-                                "the entry is larger than the log allows", "split it into several");
+                        ? ReplicaErrors.appendFailed(appendFailure, APPLIED_UNKNOWN)
+                        : ReplicaErrors.entryTooLarge();
             case FAILED ->
-                ReplicaErrors.internal("the entry could not be appended", appendFailure, appendFailure.mayBeAppended());
+                ReplicaErrors.appendFailed(appendFailure, appendFailure.mayBeAppended() ? APPLIED_UNKNOWN : APPLIED_NO);
         };
     }
 
     private static void failExpired(List<Proposal> proposals) {
         if (!proposals.isEmpty()) {
-            fail(proposals, ReplicaErrors.deadlineNotApplied("time ran out while the mutation waited to be proposed"));
+            fail(proposals, ReplicaErrors.deadlineBeforeProposal());
         }
     }
 

@@ -213,7 +213,7 @@ class DataDirectoryTest {
         ReplicaConfig config = TestConfigs.withoutFormatting(config(CLUSTER, "node-1", directory));
         assertThatThrownBy(() -> DataDirectory.open(config))
                 .isInstanceOf(StartupException.class)
-                .hasMessageContaining("is not new");
+                .hasMessageContaining("has run before");
         open(CLUSTER, "node-1").close();
         DataDirectory.open(config).close();
     }

@@ -246,7 +246,7 @@ class LogFilesTest {
         assertThatThrownBy(() -> repair(applied))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContainingAll(message)
-                .satisfies(e -> assertThat(((StartupException) e).hint()).contains("restore"));
+                .satisfies(e -> assertThat(((StartupException) e).hint()).contains("Restore"));
         assertThat(contents()).containsExactlyInAnyOrderEntriesOf(before);
     }
 

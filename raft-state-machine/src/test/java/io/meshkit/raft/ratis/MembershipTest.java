@@ -128,7 +128,7 @@ class MembershipTest {
         Member absent = Member.voter(TestQuorum.node(9), "127.0.0.1", 1);
 
         assertThatThrownBy(() -> quorum.change(from -> from.membersWith(absent)))
-                .hasMessageContaining("did not answer");
+                .hasMessageContaining("did not respond");
 
         assertThat(quorum.leader().membership().contains(absent.id())).isFalse();
         quorum.put("b");

@@ -79,6 +79,6 @@ add(PutConfigRequest.newBuilder().setName("a").setDocument(Struct.newBuilder().p
     void checkpoint_ofAnEntryThatARestartInterrupted_isRefused() {
         assertThatThrownBy(() -> live.checkpoint(root.resolve("checkpoint")))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("only in part");
+                .hasMessageContaining("in the middle of applying");
     }
 }

@@ -99,7 +99,7 @@ class StoreDirectoriesTest {
         Path second = root.resolve("db/g-0000000002");
         fill(second, "newer");
         Files.delete(root.resolve("db/LIVE"));
-        assertThatThrownBy(this::restarted).isInstanceOf(StartupException.class).hasMessageContaining("a file LIVE");
+        assertThatThrownBy(this::restarted).isInstanceOf(StartupException.class).hasMessageContaining("the file LIVE");
         Files.writeString(root.resolve("db/LIVE"), "g-0000000003");
         assertThatThrownBy(this::restarted).isInstanceOf(StartupException.class).hasMessageContaining("g-0000000003");
         assertThat(content(first)).isEqualTo("old");

@@ -340,7 +340,7 @@ class ReadBarrierTest {
 
         @Override
         public RegistryException notLeaderError() {
-            return ReplicaErrors.noLeader("this node does not lead", Optional.empty());
+            return ReplicaErrors.notLeader(Optional.empty());
         }
     }
 

@@ -32,7 +32,7 @@ final class CheckpointFile {
 
     static void write(Path directory, Tables tables) {
         if (Files.exists(directory)) {
-            throw new StorageException("cannot write the checkpoint: " + directory + " exists");
+            throw new StorageException("cannot write the checkpoint: " + directory + " already exists");
         }
         Path temporaryDirectory = directory.resolveSibling(directory.getFileName() + ".unfinished");
         try {
@@ -106,7 +106,7 @@ final class CheckpointFile {
         int length = in.readInt();
         byte[] array = in.readNBytes(Math.max(length, 0));
         if (array.length != length) {
-            throw new IOException("an array of " + length + " bytes ends early");
+            throw new IOException("unexpected end of file in a value of " + length + " bytes");
         }
         return array;
     }

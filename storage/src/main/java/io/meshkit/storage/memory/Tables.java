@@ -30,7 +30,7 @@ final class Tables {
             roots.put(table, null);
         }
         if (roots.size() != tables.size()) {
-            throw new IllegalArgumentException("a table is named twice: " + tables);
+            throw new IllegalArgumentException("duplicate table name: " + tables);
         }
         return new Tables(roots);
     }

@@ -68,10 +68,10 @@ final class Database implements AutoCloseable {
                 if (!RocksDbErrors.isCompressionMissing(e)) {
                     throw RocksDbErrors.toStorageException("open", directory, e);
                 }
-                log.warn("RocksDB was built without {}: {} goes on without it", compression, directory);
+                log.warn("RocksDB was built without {}; opening {} without that compression", compression, directory);
             }
         }
-        throw new StorageException("cannot open " + directory + ": none of " + compressions + " is available");
+        throw new StorageException("cannot open " + directory + ": none of the compression types " + compressions + " is available");
     }
 
     private static Database open(
@@ -122,7 +122,7 @@ final class Database implements AutoCloseable {
         try {
             Manifest.fromLiveFiles(db.getLiveFiles(false)).recordFlushed(directory);
         } catch (IOException e) {
-            log.warn("{}: cannot record the length of the manifest; will retry at the next flush", directory, e);
+            log.warn("Failed to record the length of the RocksDB manifest in {}; will retry at the next flush", directory, e);
         }
     }
 
@@ -180,7 +180,7 @@ final class Database implements AutoCloseable {
         tables.forEach(table -> unknownTables.remove(table.name()));
         if (!unknownTables.isEmpty()) {
             throw new StorageException("cannot open " + directory + ": it has tables that this version does not know: "
-                    + unknownTables + ". A newer version wrote it, or it belongs to something else.");
+                    + unknownTables + "; a newer version or another program wrote it");
         }
     }
 

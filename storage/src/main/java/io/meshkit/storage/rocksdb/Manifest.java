@@ -65,7 +65,7 @@ record Manifest(long number, long bytes) {
         }
         String content = new String(readSmall(pointer), StandardCharsets.ISO_8859_1);
         if (!CURRENT_CONTENT.matcher(content).matches()) {
-            throw new CorruptionException(pointer, "it does not name a manifest");
+            throw new CorruptionException(pointer, "it does not contain the name of a RocksDB manifest");
         }
         Manifest currentManifest = new Manifest(Long.parseLong(content.strip().substring(PREFIX.length())), 0);
         Manifest flushedManifest = flushedRecord.orElse(currentManifest);
@@ -154,7 +154,7 @@ record Manifest(long number, long bytes) {
             } while (validInBlock == BLOCK_BYTES);
         }
         if (validBytes < Math.max(bytes, 1)) {
-            throw new CorruptionException(file, "its records end at byte " + validBytes + ", but more were written");
+            throw new CorruptionException(file, "it is truncated: its records end at byte " + validBytes + ", but more were written");
         }
     }
 

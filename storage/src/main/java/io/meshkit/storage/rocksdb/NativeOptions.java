@@ -135,7 +135,7 @@ final class NativeOptions implements AutoCloseable {
         Properties options = new Properties();
         options.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
         return Objects.requireNonNull(
-                DBOptions.getDBOptionsFromProps(options), "this build of RocksDB does not know " + options);
+                DBOptions.getDBOptionsFromProps(options), "this build of RocksDB does not support the options " + options);
     }
 
     /** Returns column family options with the settings for which the Java API has no setter. */
@@ -144,7 +144,7 @@ final class NativeOptions implements AutoCloseable {
         options.setProperty("bottommost_file_compaction_delay", Long.toString(REWRITE_AFTER_SECONDS));
         return Objects.requireNonNull(
                 ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options),
-                "this build of RocksDB does not know " + options);
+                "this build of RocksDB does not support the options " + options);
     }
 
     private <T extends AutoCloseable> T closeWithThis(T resource) {

@@ -156,7 +156,7 @@ public final class RocksDbStore implements OrderedStore {
         refCount.acquire();
         try (Checkpoint checkpoint = Checkpoint.create(database.db)) {
             if (Files.exists(directory)) {
-                throw new StorageException("cannot write the checkpoint: " + directory + " exists");
+                throw new StorageException("cannot write the checkpoint: " + directory + " already exists");
             }
             // This also flushes, and it links the table files.
             checkpoint.createCheckpoint(directory.toString());
@@ -255,7 +255,8 @@ public final class RocksDbStore implements OrderedStore {
                 int forciblyClosedCount = readers.closeAll();
                 if (forciblyClosedCount > 0) {
                     log.warn(
-                            "{}: closed {} snapshots and cursors still in use",
+                            "Closed the store {} with {} snapshots and cursors still in use; reads through them"
+                        + " will fail",
                             database.directory,
                             forciblyClosedCount);
                 }
@@ -275,7 +276,8 @@ public final class RocksDbStore implements OrderedStore {
         try {
             database.flush();
         } catch (RocksDBException e) {
-            log.warn("{}: the last flush failed; the log will replay what it misses", database.directory, e);
+            log.warn("Failed to flush the store {} while closing it; the next start replays the missing"
+                        + " writes from the Raft log", database.directory, e);
         }
         database.close();
         freedLatch.countDown();

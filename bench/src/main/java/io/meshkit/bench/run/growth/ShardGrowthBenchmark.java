@@ -52,7 +52,7 @@ public final class ShardGrowthBenchmark {
                     ErrorCode.INVALID_REQUEST,
                     String.format(
                             Locale.ROOT,
-                            "namespace %s holds %,d shards of an earlier run, more than the first of --shards",
+                            "namespace %s holds %,d shards of an earlier run, more than the first value of --shards",
                             plan.namespace(),
                             existingShards),
                     "Begin --shards with " + existingShards + " or more, or measure a new quorum.");
@@ -96,7 +96,7 @@ public final class ShardGrowthBenchmark {
             // A "cell" is a workload at a number of calls in flight. The result is null if the workload is unsupported.
             Sample sample = runner.measure(target, new BenchmarkPlan.Cell(workload, plan.outstanding()), FIRST_ROUND);
             if (sample == null) {
-                context.print("%,d shards: no %s", shards, workload.label());
+                context.print("%,d shards: skipped the unsupported workload %s", shards, workload.label());
                 continue;
             }
             step = step.withSample(sample);

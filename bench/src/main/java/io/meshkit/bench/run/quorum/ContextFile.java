@@ -45,8 +45,8 @@ final class ContextFile {
             }
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    "no quorum is known",
-                    "Start one with `omnirelay quorum up`, or name one with --context or OMNIRELAY_CONTEXT.");
+                    "no quorum is configured",
+                    "Start one with `omnirelay quorum up`, or specify one with --context or OMNIRELAY_CONTEXT.");
         }
     }
 

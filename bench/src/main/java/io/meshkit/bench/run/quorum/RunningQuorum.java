@@ -50,7 +50,7 @@ public record RunningQuorum(Path file, ClientContext context) {
     public BenchmarkEnvironment environment(Progress progress) throws IOException {
         LocalNodes nodes = localNodes(nodeNames());
         if (nodes.nodes().size() < nodeNames().size()) {
-            progress.print("not all nodes run on this machine: their CPU time, memory and disk stay unknown");
+            progress.print("not all nodes run on this machine: their CPU time, memory and disk are not measured");
             nodes = localNodes(List.of());
         }
         return new BenchmarkEnvironment(

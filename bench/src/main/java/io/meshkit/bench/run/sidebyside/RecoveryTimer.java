@@ -69,7 +69,7 @@ final class RecoveryTimer {
             leader = driver.queryLeader();
             if (leader.isEmpty() && System.nanoTime() > deadlineNanos) {
                 throw new IOException(
-                        "writes are acknowledged, and after " + TIMEOUT_SECONDS + " s the leader is still unknown");
+                        "writes are acknowledged, but after " + TIMEOUT_SECONDS + " s the leader is still unknown");
             }
         }
         return leader;
@@ -98,7 +98,7 @@ final class RecoveryTimer {
 
     static void awaitLocalRead(Driver driver, String node) throws IOException, InterruptedException {
         if (AvailabilityProbe.nanosUntilLocalRead(driver, System.nanoTime(), TIMEOUT_SECONDS) < 0) {
-            throw new IOException(node + " does not answer within " + TIMEOUT_SECONDS + " s");
+            throw new IOException(node + " did not respond within " + TIMEOUT_SECONDS + " s");
         }
     }
 
@@ -112,7 +112,7 @@ final class RecoveryTimer {
     /** Throws if the probe timed out, which {@link AvailabilityProbe} reports as a negative duration. */
     private static void requireServing(long nanos) throws IOException {
         if (nanos < 0) {
-            throw new IOException("no write is acknowledged within " + TIMEOUT_SECONDS + " s");
+            throw new IOException("no write was acknowledged within " + TIMEOUT_SECONDS + " s");
         }
     }
 

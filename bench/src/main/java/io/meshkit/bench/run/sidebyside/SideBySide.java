@@ -308,7 +308,7 @@ public final class SideBySide {
         if (Files.exists(directory)) {
             try (Stream<Path> entries = Files.list(directory)) {
                 if (entries.findAny().isPresent()) {
-                    throw new IOException(directory + " is not empty: name another by --data");
+                    throw new IOException(directory + " is not empty; specify another directory with --data");
                 }
             }
         }

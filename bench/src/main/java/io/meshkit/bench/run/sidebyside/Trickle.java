@@ -55,7 +55,7 @@ public record Trickle(List<Integer> rates, int windows, Duration window) {
             }
             return results;
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a trickle of puts has failed", e.getCause());
+            throw new IllegalStateException("the trickle workload failed", e.getCause());
         }
     }
 }

@@ -220,7 +220,7 @@ public final class WatchFanOut {
             while (!condition.test(watch)) {
                 Status closeStatus = watch.closeStatus();
                 if (closeStatus != null) {
-                    throw new IllegalStateException("a watch has ended: " + closeStatus);
+                    throw new IllegalStateException("a watch has ended: " + closeStatus, closeStatus.asException());
                 }
                 if (System.nanoTime() - startNanos > WAIT_TIMEOUT_NANOS) {
                     throw new IllegalStateException("timed out waiting for a watch " + description);

@@ -31,7 +31,7 @@ record WatchMessageSummary(int eventFieldNumber, long revision, long sentNanos, 
         return new MethodDescriptor.Marshaller<>() {
             @Override
             public InputStream stream(WatchMessageSummary message) {
-                throw new UnsupportedOperationException("only servers send these");
+                throw new UnsupportedOperationException("serializing a watch response is not supported");
             }
 
             @Override
@@ -39,7 +39,7 @@ record WatchMessageSummary(int eventFieldNumber, long revision, long sentNanos, 
                 try {
                     return read(CodedInputStream.newInstance(stream));
                 } catch (IOException e) {
-                    throw new IllegalStateException("not a message of a watch", e);
+                    throw new IllegalStateException("failed to parse a watch response", e);
                 }
             }
         };

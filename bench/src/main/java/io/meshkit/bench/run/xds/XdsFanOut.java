@@ -208,8 +208,8 @@ public final class XdsFanOut implements AutoCloseable {
                     throw RegistryException.of(
                             ErrorCode.INTERNAL,
                             closeStatus == null
-                                    ? pendingDeliveries + " updates have not arrived"
-                                    : "a stream has ended: " + closeStatus,
+                                    ? pendingDeliveries + " xDS updates did not arrive in time"
+                                    : "an xDS stream ended unexpectedly: " + closeStatus,
                             "See the node's log.");
                 }
                 Thread.sleep(5);

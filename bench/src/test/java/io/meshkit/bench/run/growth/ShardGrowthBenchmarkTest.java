@@ -1,4 +1,5 @@
 package io.meshkit.bench.run.growth;
+import io.grpc.Status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -197,7 +198,7 @@ class ShardGrowthBenchmarkTest {
     void watches_refused_saysWhichSettingToRaise_andMeasuresOn() throws Exception {
         GrowthResults results = watch(plan(List.of(100), List.of(10, 20)), (watchers, datasets) -> {
             if (watchers == 10) {
-                throw new IllegalStateException("a watch has ended: RESOURCE_EXHAUSTED");
+                throw new IllegalStateException("a watch has ended", Status.RESOURCE_EXHAUSTED.asException());
             }
             return sample(watchers);
         });

@@ -119,7 +119,7 @@ public final class ChaosCommand {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         outputDirectory + " is not empty",
-                        "Name a new directory with --out.");
+                        "Specify a new directory with --out.");
             }
         }
         SuiteRun.Builder run = SuiteRun.newBuilder()
@@ -173,7 +173,7 @@ public final class ChaosCommand {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     file + ":\n" + String.join("\n", problems),
-                    "docs/operations/chaos.md has the fields of a scenario.");
+                    "For the fields of a scenario, see docs/operations/chaos.md");
         }
         // Validate the notify section too.
         var unused = Receiver.createAll(scenarioFile.getNotify(), file);

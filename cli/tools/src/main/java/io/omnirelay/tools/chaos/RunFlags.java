@@ -47,14 +47,14 @@ final class RunFlags {
     List<Scenario> select(ScenarioFile file) {
         if (context != null && !yes) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "not confirmed: experiments on " + context, "Confirm with --yes.");
+                    ErrorCode.INVALID_REQUEST, "injecting faults into the quorum of " + context + " requires confirmation", "Confirm with --yes.");
         }
         for (String name : only) {
             if (file.getScenariosList().stream().noneMatch(scenario -> hasIdOrTag(scenario, name))) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         "--only: no scenario has the id or tag " + name,
-                        "omnirelay chaos list names them.");
+                        "To list the scenarios, run: omnirelay chaos list FILE");
             }
         }
         return file.getScenariosList().stream()

@@ -57,7 +57,7 @@ final class SandboxScenario {
                     SUITE_VERDICT_SKIPPED,
                     Files.readString(directory.resolve(Report.SKIPPED)).strip());
         } else {
-            evaluator.addFinding(SUITE_VERDICT_UNKNOWN, "jepsen could not run it; see " + log.getFileName());
+            evaluator.addFinding(SUITE_VERDICT_UNKNOWN, "jepsen could not run the scenario; see " + log.getFileName());
         }
     }
 }

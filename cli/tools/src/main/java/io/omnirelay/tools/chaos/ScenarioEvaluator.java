@@ -71,7 +71,7 @@ final class ScenarioEvaluator {
         List<JsonElement> faults = run.getAsJsonArray("faults").asList();
         faults.stream()
                 .filter(item -> text(item, "hasShown").equals("false"))
-                .forEach(item -> addFinding(SUITE_VERDICT_UNKNOWN, text(item, "name") + " has shown no effect"));
+                .forEach(item -> addFinding(SUITE_VERDICT_UNKNOWN, text(item, "name") + " had no observable effect"));
         if (faults.size() < scenario.getStepsCount() && result.getReasonsCount() == 0) {
             addFinding(SUITE_VERDICT_UNKNOWN, "only " + faults.size() + " of its steps ran");
         }

@@ -49,7 +49,7 @@ final class ScenarioLint {
 
     private void check(Scenario scenario) {
         id = scenario.getId();
-        require(id.matches("[a-z0-9][a-z0-9-]{0,62}"), "its id must be 1 to 63 of a-z 0-9 -");
+        require(id.matches("[a-z0-9][a-z0-9-]{0,62}"), "its id must be 1 to 63 lower-case letters, digits or hyphens, and not begin with a hyphen");
         scenario.getPrerequisites()
                 .getScenariosList()
                 .forEach(prerequisite -> require(
@@ -69,7 +69,8 @@ final class ScenarioLint {
                     "rollback.within must be at most 60s");
             scenario.getStepsList().forEach(step -> checkExperiment(step, nodeCount(scenario)));
         } else {
-            require(!scenario.hasRollback(), "rollback is for experiments; jepsen heals its faults, and allows 60s");
+            require(!scenario.hasRollback(), "rollback applies only to experiments; jepsen faults are healed automatically, with"
+                        + " 60s to recover");
             scenario.getStepsList().forEach(step -> checkFault(step, workloads(scenario)));
         }
         checkObjectives(scenario.getObjectives(), workloads(scenario));
@@ -78,7 +79,7 @@ final class ScenarioLint {
     private void checkExperiment(ScenarioStep step, int nodes) {
         if (require(
                 step.hasExperiment() && step.getFault().isEmpty() && !step.hasDuration(),
-                "its steps must be all experiments, or all faults of jepsen")) {
+                "its steps must be all experiments, or all jepsen faults")) {
             ExperimentPlans.check(step.getExperiment(), (field, problem) -> require(false, problem));
             require(
                     2 * step.getExperiment().getNodesCount() < nodes,
@@ -90,7 +91,7 @@ final class ScenarioLint {
         require(isUpTo(step.getDuration(), 3_600), step.getFault() + " needs a duration of up to 1h");
         require(
                 !step.getFault().contains(Nemeses.UPGRADE),
-                "an upgrade needs a former version: omnirelay jepsen run --former");
+                "scenarios do not support the upgrade fault; use omnirelay jepsen run --former");
         // create() throws for an unknown fault.
         try {
             for (String workload : Nemeses.create(step.getFault()).requiredWorkloads()) {

@@ -58,7 +58,7 @@ class ChaosCommandTest {
     @Test
     void shippedScenarios_areClean_andAffectNoQuorumUnconfirmed() {
         assertThat(chaos("list", SHIPPED).out()).contains("leader-lost");
-        assertThat(chaos("run", SHIPPED, "--context", "mine").err()).contains("not confirmed");
+        assertThat(chaos("run", SHIPPED, "--context", "mine").err()).contains("requires confirmation");
         assertThat(chaos("run", SHIPPED, "--only", "life").err()).contains("no scenario has the id or tag life");
     }
 
@@ -74,7 +74,7 @@ class ChaosCommandTest {
         assertThat(result.err().replaceAll("\\s+", " "))
                 .contains(
                         "its id must",
-                        "no nemesis 'kil'",
+                        "unknown nemesis 'kil'",
                         "kil needs a duration",
                         "no checker watch",
                         "b is not an earlier",

@@ -55,7 +55,7 @@ public final class RegisterChecker implements Checker {
                 .filter(operation -> key.equals(operation.key() == null ? "" : operation.key()))
                 .toList();
         if (FrontierSearch.check(model, keyOperations, budgetPerKey) == Verdict.VALID) {
-            findings.markUnknown("key " + key + ": the two checkers disagree, which is a bug of one of them");
+            findings.markUnknown("key " + key + ": the two checkers disagree, which is a bug in one of them");
             return;
         }
         findings.violation(counterexample(history, key, RegisterCounterexample.minimize(keyOperations)));
@@ -69,14 +69,14 @@ public final class RegisterChecker implements Checker {
             // A context operation is included only because another operation observed its value.
             boolean isContext = minimized.isContext(operation);
             String interval = operation.returnPosition() == Operation.NEVER
-                    ? "[" + operation.callPosition() + ", …"
+                    ? "[" + operation.callPosition() + ", ..."
                     : "[" + operation.callPosition() + ", " + operation.returnPosition() + "]";
             lines.add(operation + "  " + interval + (isContext ? "  (whenever it took effect)" : ""));
             indexes.add(call.index());
         }
         // The counterexample is minimal: without any one of the non-context operations, a valid order would exist.
-        lines.add("⇒ no order of these explains every answer and respects real time; leave out any one of those "
-                + "without remark, and one does");
+        lines.add("⇒ no order of these operations matches both their results and their timing; removing"
+                        + " any one that has no note in parentheses resolves the conflict");
         return new Counterexample("key " + key + " is not linearizable", lines, indexes);
     }
 }

@@ -80,7 +80,7 @@ final class WingGongLoweSearch<S> {
             }
             if (entry.isCall()) {
                 if (isOverBudget()) {
-                    return result(Verdict.UNKNOWN, "the budget ran out after " + steps + " steps");
+                    return result(Verdict.UNKNOWN, "the search budget ran out after " + steps + " steps");
                 }
                 S nextState = tryCall(state, entry);
                 if (nextState == null) {
@@ -96,7 +96,7 @@ final class WingGongLoweSearch<S> {
                 rememberLongest(entry);
                 Choice<S> choice = choices.poll();
                 if (choice == null) {
-                    return result(Verdict.INVALID, "no order explains it");
+                    return result(Verdict.INVALID, "no order of the operations matches their results");
                 }
                 lifted.remove(choice.call.operationIndex);
                 choice.call.restoreOperation();
@@ -106,7 +106,7 @@ final class WingGongLoweSearch<S> {
             }
         }
         longestOrder = currentOrder();
-        return result(Verdict.VALID, operations.size() + " operations have an order");
+        return result(Verdict.VALID, operations.size() + " operations are linearizable");
     }
 
     /** Returns the state after the call, or null if the model rejects it or the search has already visited it. */

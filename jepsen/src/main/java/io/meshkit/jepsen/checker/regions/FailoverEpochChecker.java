@@ -40,9 +40,9 @@ public final class FailoverEpochChecker implements Checker {
             long epoch = JsonFields.number(JsonFields.object(promotionEvent.value()), "epoch");
             if (epoch <= previousEpoch) {
                 findings.violation(
-                        "an epoch has not grown",
+                        "a promotion did not increase the epoch",
                         List.of(promotionEvent),
-                        "there was epoch " + previousEpoch + " before");
+                        "the previous epoch was " + previousEpoch);
             }
             previousEpoch = epoch;
         }
@@ -66,7 +66,7 @@ public final class FailoverEpochChecker implements Checker {
         Promotion promotion = replication.promotions.get(change.after().epoch());
         if (promotion == null || !promotion.region().equals(change.origin())) {
             findings.violation(
-                    "a region wrote under an epoch that is not its own", attempt.events(), change.toString());
+                    "a region wrote in an epoch in which it was not the primary", attempt.events(), change.toString());
             return;
         }
         Map.Entry<Long, Promotion> nextPromotion = replication.promotions.higherEntry(promotion.epoch());

@@ -35,7 +35,7 @@ public final class NoLossChecker implements Checker {
                 findings.violation(
                         "a change was lost without a forced failover",
                         replication.sourceEvents(change),
-                        change + " does not lead to " + replication.finalPosition());
+                        change + " is not in the history of the final position " + replication.finalPosition());
             }
         }
         for (Attempt attempt : Attempt.fromHistory(history)) {
@@ -43,11 +43,11 @@ public final class NoLossChecker implements Checker {
             findings.count(ACKNOWLEDGED_WRITES, attempt.isOk() ? 1 : 0);
             if (attempt.isOkWithChange() && effects.stream().noneMatch(change -> matchesRequest(change, attempt))) {
                 findings.violation(
-                        "an acknowledged write is in no region's log", attempt.events(), "under its id: " + effects);
+                        "an acknowledged write is in no region's log", attempt.events(), "changes with its request id: " + effects);
             } else if (attempt.isFail() && !effects.isEmpty()) {
-                findings.violation("a refused write was made", attempt.events(), effects.toString());
+                findings.violation("a rejected write was applied", attempt.events(), effects.toString());
             } else if (effects.stream().filter(replication::hasSurvived).count() > 1) {
-                findings.violation("a write was made twice", attempt.events(), effects.toString());
+                findings.violation("a write was applied twice", attempt.events(), effects.toString());
             }
         }
         return findings.toJudgement(ACKNOWLEDGED_WRITES);

@@ -61,7 +61,7 @@ final class ReplicationHistory {
                     JsonFields.text(json, "request"),
                     objects(json.get("changes")));
             if (change.after.compareTo(change.before) <= 0) {
-                throw new HistoryException("a change must lead to a greater position: " + json);
+                throw new HistoryException("a change must advance the position: " + json);
             }
             return change;
         }

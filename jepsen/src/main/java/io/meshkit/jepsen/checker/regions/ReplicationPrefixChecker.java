@@ -52,7 +52,7 @@ public final class ReplicationPrefixChecker implements Checker {
         List<Event> finalSnapshots = replication.eventsNamed("last-records");
         finalSnapshots.forEach(snapshot -> checkSnapshot(findings, replication, snapshot, replication.finalPosition()));
         if (finalSnapshots.size() < replication.auditLogsByRegion.size()) {
-            findings.markUnknown("the last records of a region are missing");
+            findings.markUnknown("the history lacks the final state of a region");
         }
         // The verdict is valid only if at least one replicated change was checked.
         return findings.toJudgement(REPLICATED_CHANGES);
@@ -70,10 +70,10 @@ public final class ReplicationPrefixChecker implements Checker {
                     findings.violation(
                             "a region has a change that its origin does not have",
                             List.of(row.event()),
-                            region + " has " + change + "; written was " + original);
+                            region + " has " + change + ", but the origin wrote " + original);
                 } else if (previous != null && !previous.after().equals(change.before())) {
                     findings.violation(
-                            "a change was left out or repeated",
+                            "a change was skipped or repeated",
                             List.of(row.event()),
                             region + " went from " + previous.after() + " to " + change + ", which follows "
                                     + change.before());
@@ -98,9 +98,9 @@ public final class ReplicationPrefixChecker implements Checker {
                 .filter(key -> !Objects.equals(expected.get(key), actualRecords.get(key)))
                 .findFirst()
                 .ifPresent(key -> findings.violation(
-                        "a region's records are not those of its position",
+                        "a region's records do not match its replication position",
                         List.of(snapshot),
-                        "at " + position + " " + key + " is " + expected.get(key) + ", and it holds "
+                        "at " + position + " " + key + " should be " + expected.get(key) + ", but is "
                                 + actualRecords.get(key)));
     }
 }

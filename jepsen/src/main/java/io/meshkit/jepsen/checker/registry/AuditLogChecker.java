@@ -100,7 +100,7 @@ public final class AuditLogChecker implements Checker {
         long revision = JsonFields.isNumber(stateRevision) ? stateRevision.getAsLong() : rows.lastKey();
         if (rows.lastKey() < revision) {
             findings.markUnknown(
-                    "the audit log of " + FinalReads.nodeOf(event) + " ends before its state, " + revision);
+                    "the audit log of " + FinalReads.nodeOf(event) + " ends before the node's final revision " + revision);
             return;
         }
         boolean startsAtFirstRevision = rows.firstKey() == 1;
@@ -114,10 +114,10 @@ public final class AuditLogChecker implements Checker {
             JsonElement actual =
                     state.has(lastChangeEntry.getKey()) ? state.get(lastChangeEntry.getKey()) : JsonNull.INSTANCE;
             // Counts the keys whose replayed value was compared with the final state.
-            findings.count("records folded", 1);
+            findings.count("records replayed", 1);
             if (!Objects.equals(expected, actual)) {
                 findings.violation(
-                        "key " + lastChangeEntry.getKey() + " is not what the audit log says",
+                        "key " + lastChangeEntry.getKey() + " does not match the audit log",
                         List.of(lastChangeEntry.getValue().source()),
                         "the last change of " + FinalReads.nodeOf(event) + " is " + lastChangeEntry.getValue()
                                 + ", its state has " + actual);
@@ -127,7 +127,7 @@ public final class AuditLogChecker implements Checker {
         for (String key : state.keySet()) {
             if (startsAtFirstRevision && !lastChange.containsKey(key)) {
                 findings.violation(
-                        "key " + key + " exists without a change that made it",
+                        "key " + key + " exists, but the audit log has no change that created it",
                         List.of(),
                         FinalReads.nodeOf(event) + " has " + state.get(key) + " at revision " + revision);
             }

@@ -40,7 +40,7 @@ public final class AvailabilityChecker implements Checker {
             switch (event.opName()) {
                 case "client-failed" -> findings.violation("a call failed", List.of(event), "no call may fail");
                 case "client-lost" ->
-                    findings.violation("something was lost", List.of(event), "leases and shards must be kept");
+                    findings.violation("a client lost a lease or a shard", List.of(event), "leases and shards must be kept");
                 case "client-waited" -> checkWait(findings, event, elections);
                 case "client-end" -> {
                     JsonObject counts = JsonFields.object(event.value());

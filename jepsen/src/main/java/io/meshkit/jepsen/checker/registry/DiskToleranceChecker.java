@@ -113,7 +113,7 @@ public final class DiskToleranceChecker implements Checker {
                 .count(LONGEST_GAP_COUNTER, Math.max(0, longestMs - findings.getCount(LONGEST_GAP_COUNTER)));
         if (longestMs > gapLimitMs) {
             findings.violation(
-                    "the disk of " + node + " has stopped the writes through the other members",
+                    "the disk of " + node + " blocked writes on the other members",
                     List.of(start, stop),
                     "for " + longestMs + " ms no write succeeded within " + SLOW_WRITE_MS + " ms, and " + gapLimitMs
                             + " ms are allowed");
@@ -122,7 +122,7 @@ public final class DiskToleranceChecker implements Checker {
             findings.violation(
                     node + " has not recovered by itself",
                     List.of(start, stop),
-                    "it must serve and vote again on sound data, without an operator");
+                    "it must serve and vote again with intact data, without an operator");
         }
     }
 

@@ -58,7 +58,7 @@ public final class ExactlyOnceChecker implements Checker {
         attemptsByRequestId.forEach((requestId, attempts) -> {
             findings.count(REQUESTS, 1).count("attempts", attempts.size());
             if (attempts.size() > 1) {
-                findings.count("request ids asked more than once", 1);
+                findings.count("request ids sent more than once", 1);
             }
             checkRequest(findings, requestId, attempts, effects.getOrDefault(requestId, List.of()), audit);
         });
@@ -75,17 +75,17 @@ public final class ExactlyOnceChecker implements Checker {
                 attempts.stream().filter(Attempt::isOkWithChange).toList();
         if (effects.size() > 1) {
             reportViolation(
-                    findings, "request " + requestId + " happened " + effects.size() + " times", attempts, effects);
+                    findings, "request " + requestId + " was applied " + effects.size() + " times", attempts, effects);
         } else if (effects.isEmpty() && !attemptsWithChange.isEmpty()) {
             Long revision = attemptsWithChange.getFirst().longDetail("rev");
             if (revision != null && revision < audit.firstKey()) {
                 findings.markUnknown("the audit log no longer has revision " + revision + " of request " + requestId);
             } else {
                 reportViolation(
-                        findings, "request " + requestId + " was acknowledged and never happened", attempts, effects);
+                        findings, "request " + requestId + " was acknowledged but never applied", attempts, effects);
             }
         } else if (!effects.isEmpty() && attempts.stream().allMatch(Attempt::isFail)) {
-            reportViolation(findings, "request " + requestId + " was refused and happened", attempts, effects);
+            reportViolation(findings, "request " + requestId + " was rejected but applied", attempts, effects);
         }
         for (Attempt attempt : attemptsWithChange) {
             Long revision = attempt.longDetail("rev");
@@ -95,7 +95,7 @@ public final class ExactlyOnceChecker implements Checker {
             if (hasWrongRevision) {
                 reportViolation(
                         findings,
-                        "request " + requestId + " was answered with a revision that is not its own",
+                        "request " + requestId + " returned a revision other than the one at which it was applied",
                         List.of(attempt),
                         effects);
             }

@@ -96,8 +96,8 @@ public final class FencingChecker implements Checker {
                                 ? "an older " + tokenField + " was granted after a newer one"
                                 : "an old " + tokenField + " was accepted",
                         Attempt.events(newestBeforeCall.getValue(), attempt),
-                        tokenField + " " + requireToken(newestBeforeCall.getValue()) + " was known before " + tokenField
-                                + " " + token + " was asked for");
+                        tokenField + " " + requireToken(newestBeforeCall.getValue()) + " had been returned before the call with " + tokenField
+                                + " " + token + " began");
             }
             Map.Entry<Integer, Attempt> newestSoFar = newestByReturn.lastEntry();
             if (newestSoFar == null || token > requireToken(newestSoFar.getValue())) {

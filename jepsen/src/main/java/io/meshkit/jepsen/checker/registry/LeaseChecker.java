@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * unless a revocation may have been applied.
  */
 public final class LeaseChecker implements Checker {
-    private static final String OBSERVATIONS = "looks at leases";
+    private static final String OBSERVATIONS = "lease observations";
     private static final Set<String> EXPIRED_ERROR_CODES = Set.of("LEASE_EXPIRED", "NOT_FOUND");
 
     @Override
@@ -68,7 +68,7 @@ public final class LeaseChecker implements Checker {
                         Attempt.events(promise, observation),
                         String.format(
                                 Locale.ROOT,
-                                "%d ms were promised; it was seen expired %.3f ms before they were over",
+                                "its TTL was %d ms, but it was reported as expired %.3f ms early",
                                 ttlMs,
                                 (promisedUntilNanos - observedNanos) / 1e6));
                 return;

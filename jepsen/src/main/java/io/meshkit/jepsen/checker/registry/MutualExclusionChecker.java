@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * after it sent its last successful request. These spans must not overlap for different holders.
  */
 public final class MutualExclusionChecker implements Checker {
-    private static final String SPANS = "spans of holding";
+    private static final String SPANS = "periods of lock ownership";
 
     /** A period in which a client may rely on the lock. It includes {@code fromNanos} and excludes {@code toNanos}. */
     private record Span(String holder, Event grantEvent, Event endEvent, long fromNanos, long toNanos) {}

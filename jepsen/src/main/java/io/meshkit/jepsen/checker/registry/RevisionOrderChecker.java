@@ -80,16 +80,16 @@ public final class RevisionOrderChecker implements Checker {
         boolean isRead = isRead(attempt);
         if (isRead && revision(attempt) < revision(newestBeforeCall)) {
             findings.violation(
-                    "a read went back in time",
+                    "a read returned a stale revision",
                     Attempt.events(newestBeforeCall, attempt),
                     "revision " + revision(newestBeforeCall)
-                            + " had been answered before the read began, which shows revision " + revision(attempt));
+                            + " had been returned before the read began, which shows revision " + revision(attempt));
         } else if (isChange(attempt) && revision(attempt) <= revision(newestBeforeCall)) {
             findings.violation(
-                    "a change went back in time",
+                    "a change got a revision out of order",
                     Attempt.events(newestBeforeCall, attempt),
                     "revision " + revision(newestBeforeCall)
-                            + " had been answered before the change began, which got revision " + revision(attempt));
+                            + " had been returned before the change began, which got revision " + revision(attempt));
         }
     }
 
@@ -98,7 +98,7 @@ public final class RevisionOrderChecker implements Checker {
             return;
         }
         List<Event> events = Attempt.events(earlierChange, attempt);
-        findings.violation("two changes have one revision", events, "both got revision " + revision(attempt));
+        findings.violation("two changes have the same revision", events, "both got revision " + revision(attempt));
     }
 
     /** Returns true if both attempts have the same request id, which the detail {@code idem} holds. */

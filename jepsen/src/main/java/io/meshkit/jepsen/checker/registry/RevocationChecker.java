@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RevocationChecker implements Checker {
     /** The name of the counter of successful calls. The verdict is VALID only if it is not zero. */
-    private static final String ACCEPTED_CALLS = "uses let in";
+    private static final String ACCEPTED_CALLS = "accepted calls";
     /** The errors for a revoked permission and for a revoked credential. */
     private static final Set<String> DENIAL_ERROR_CODES = Set.of("FORBIDDEN", "UNAUTHENTICATED");
 
@@ -88,14 +88,14 @@ public final class RevocationChecker implements Checker {
                 long indeterminateGrants = each.grants.stream()
                         .filter(grant -> grant.operation().outcome() == EventType.INFO)
                         .count();
-                findings.count("grants that nobody answered", indeterminateGrants);
+                findings.count("grants with an unknown outcome", indeterminateGrants);
             }
             for (Attempt call : authenticatedCalls) {
                 if (call.isOk()) {
                     findings.count(ACCEPTED_CALLS, 1);
                     checkCalls(findings, call, accessChangesOf(String.valueOf(call.stringDetail("principal"))));
                 } else if (call.isFail() && DENIAL_ERROR_CODES.contains(String.valueOf(call.stringDetail("error")))) {
-                    findings.count("uses refused", 1);
+                    findings.count("rejected calls", 1);
                 }
             }
             return findings.toJudgement(ACCEPTED_CALLS);
@@ -116,7 +116,7 @@ public final class RevocationChecker implements Checker {
                     findings.violation(
                             "a call was accepted after its principal's rights were revoked",
                             Attempt.events(revocation, call),
-                            "no grant can lie between the two");
+                            "no grant can have taken effect between the revocation and the call");
                     return;
                 }
             }

@@ -41,7 +41,7 @@ public final class StateHashChecker implements Checker {
             findings.count(COMPARISONS, 1);
             if (!hash.equals(firstReport.value())) {
                 findings.violation(
-                        "two nodes differ at one revision",
+                        "two nodes differ at the same revision",
                         List.of(firstReport, event),
                         FinalReads.nodeOf(firstReport) + " and " + FinalReads.nodeOf(event) + " have different states");
             }

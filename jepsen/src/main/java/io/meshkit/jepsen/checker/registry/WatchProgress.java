@@ -47,7 +47,7 @@ final class WatchProgress {
             case "watch-compacted" -> onCompacted(event);
             case "watch-end" -> {}
             // An unrecognized event type makes the verdict unknown.
-            default -> findings.markUnknown("a watch does not know " + event.opName());
+            default -> findings.markUnknown("unknown type of watch event: " + event.opName());
         }
     }
 
@@ -75,14 +75,14 @@ final class WatchProgress {
             reportViolation(
                     "a watch delivered a revision again, or out of order",
                     event,
-                    "everything up to revision " + position + " had been delivered already");
+                    "everything up to revision " + position + " had already been delivered");
             return;
         }
         checkNothingMissed(receivedRow.revision() - 1, event);
         AuditRow row = audit.get(receivedRow.revision());
         if (row == null) {
             if (receivedRow.revision() < audit.firstKey() || receivedRow.revision() > audit.lastKey()) {
-                findings.markUnknown("the audit log does not reach to revision " + receivedRow.revision());
+                findings.markUnknown("the audit log ends before revision " + receivedRow.revision());
             } else {
                 reportViolation(
                         "a watch delivered a revision that never existed", event, "the audit log does not have it");
@@ -100,7 +100,7 @@ final class WatchProgress {
         checkNothingMissed(revision, event);
         if (position != UNKNOWN_POSITION && revision < position) {
             reportViolation(
-                    "a bookmark went back", event, "everything up to revision " + position + " had been delivered");
+                    "a watch bookmark has an older revision than an earlier event", event, "everything up to revision " + position + " had been delivered");
             return;
         }
         moveTo(revision, event);
@@ -113,7 +113,7 @@ final class WatchProgress {
             reportViolation(
                     "a watch was cancelled unnecessarily",
                     event,
-                    "revision " + (position + 1) + ", which it needed next, was still there");
+                    "revision " + (position + 1) + ", which it needed next, had not been compacted");
         }
         moveTo(UNKNOWN_POSITION, event);
     }

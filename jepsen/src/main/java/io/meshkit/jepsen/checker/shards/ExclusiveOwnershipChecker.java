@@ -13,7 +13,7 @@ import java.util.Locale;
  * number that grows whenever the shard changes hands.
  */
 public final class ExclusiveOwnershipChecker implements Checker {
-    private static final String WORK_PERIODS = "times of work on a shard";
+    private static final String WORK_PERIODS = "periods of work on a shard";
 
     @Override
     public String name() {
@@ -56,7 +56,8 @@ public final class ExclusiveOwnershipChecker implements Checker {
                         .toList(),
                 String.format(
                         Locale.ROOT,
-                        "%s works on it until +%.3f ms under epoch %d, %s from +%.3f ms under epoch %d: %.3f ms together",
+                        "%s works on it until +%.3f ms under epoch %d, %s from +%.3f ms under epoch %d: %.3f"
+                        + " ms of overlap",
                         earlierPeriod.worker(),
                         earlierPeriod.toNanos() / 1e6,
                         earlierPeriod.epoch(),

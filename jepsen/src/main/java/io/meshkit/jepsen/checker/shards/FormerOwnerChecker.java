@@ -79,7 +79,7 @@ public final class FormerOwnerChecker implements Checker {
             if (previousAttempt != null && previousEpoch != null && epoch < previousEpoch) {
                 findings.violation(
                         isRead(attempt)
-                                ? "the epoch of shard " + shard + " fell"
+                                ? "the epoch of shard " + shard + " decreased"
                                 : "a former owner of shard " + shard + " has written: "
                                         + attempt.stringDetail("worker"),
                         Attempt.events(previousAttempt, attempt),
@@ -117,7 +117,7 @@ public final class FormerOwnerChecker implements Checker {
                     events.add(period.first());
                     events.sort(Comparator.comparingLong(io.meshkit.jepsen.history.Event::index));
                     findings.violation(
-                            "a former owner of shard " + shard + " was accepted: " + attempt.stringDetail("worker"),
+                            "a write by a former owner of shard " + shard + " was accepted: " + attempt.stringDetail("worker"),
                             events,
                             period.worker() + " already worked on it under epoch " + period.epoch()
                                     + " when the write under epoch " + epoch + " began");

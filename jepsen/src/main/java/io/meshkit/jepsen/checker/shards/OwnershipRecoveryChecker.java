@@ -82,7 +82,7 @@ public final class OwnershipRecoveryChecker implements Checker {
                 // The history ends before the limit has passed, so it does not show whether the shard would have
                 // recovered.
                 findings.markUnknown(
-                        "nobody worked on shard " + shard + " after the last fault, but the history ends soon");
+                        "no worker processed shard " + shard + " after the last fault, but the history ends before the time limit for recovery");
             }
         }
         findings.count("longest ms without an owner after the last fault", TimeUnit.NANOSECONDS.toMillis(longest));
@@ -117,7 +117,7 @@ public final class OwnershipRecoveryChecker implements Checker {
                                 .toList(),
                 String.format(
                         Locale.ROOT,
-                        "from +%.3f ms to +%.3f ms, %.1f s, nobody worked on it%s; %.1f s are allowed",
+                        "from +%.3f ms to +%.3f ms, %.1f s, no worker processed it%s; %.1f s are allowed",
                         gap.fromNanos() / 1e6,
                         gap.toNanos() / 1e6,
                         gap.nanos() / 1e9,

@@ -101,7 +101,7 @@ public final class RebalancePlanChecker implements Checker {
                         List.of(
                                 "revision " + JsonFields.number(change, "rev") + " is its last: "
                                         + JsonFields.text(change, "state"),
-                                "⇒ it was made by revision " + awaitedRevision
+                                "⇒ it was created by revision " + awaitedRevision
                                         + ", and still has moves in progress at the end"),
                         read);
             }
@@ -116,7 +116,7 @@ public final class RebalancePlanChecker implements Checker {
         String problem = null;
         if (FINAL_STATES.contains(previousState.state())
                 && !previousState.state().equals(currentState.state())) {
-            problem = "it had finished";
+            problem = "the move had already finished";
         } else if (currentState.state().equals(MOVING)) {
             boolean isSameAttempt = previousState.state().equals(MOVING)
                     && Objects.equals(
@@ -126,12 +126,12 @@ public final class RebalancePlanChecker implements Checker {
             boolean isNextAttempt =
                     !previousState.state().equals(MOVING) && currentState.attempts() == previousState.attempts() + 1;
             // A move in progress must either be unchanged, or have just started with its attempt count raised by one.
-            problem = isSameAttempt || isNextAttempt ? null : "it had begun, and this is no new attempt";
+            problem = isSameAttempt || isNextAttempt ? null : "the move was already in progress, and changed without a new attempt";
         }
         if (problem != null) {
             reportViolation(
                     findings,
-                    "a move of plan " + plan + " is made twice: shard " + JsonFields.text(currentState.move(), "shard"),
+                    "a move of plan " + plan + " was executed twice: shard " + JsonFields.text(currentState.move(), "shard"),
                     List.of(previousState.describe(), currentState.describe(), "⇒ " + problem),
                     read);
         }

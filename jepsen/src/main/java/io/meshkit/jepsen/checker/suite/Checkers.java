@@ -69,7 +69,7 @@ public final class Checkers {
         List<Checker> checkers = BY_WORKLOAD.get(workload);
         if (checkers == null) {
             throw new IllegalArgumentException(
-                    "no workload " + workload + "; there are " + String.join(", ", workloads()));
+                    "unknown workload " + workload + "; expected one of " + String.join(", ", workloads()));
         }
         return checkers;
     }

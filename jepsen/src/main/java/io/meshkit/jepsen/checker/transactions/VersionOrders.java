@@ -79,7 +79,7 @@ final class VersionOrders {
                         if (expectedElements != null && !expectedElements.equals(elements)) {
                             reportViolation(
                                     findings,
-                                    "a transaction does not see itself (internal)",
+                                    "a transaction contradicts its own earlier reads or writes (internal)",
                                     txn,
                                     read.key() + " should be " + expectedElements + " for it, and was " + elements);
                         }
@@ -100,23 +100,23 @@ final class VersionOrders {
         Txn longestReader = longestReaders.get(key);
         if (longestReader != null && !longestRead.subList(0, elements.size()).equals(elements)) {
             findings.violation(
-                    "two reads of one list do not fit together (incompatible order)",
+                    "two reads of one list contradict each other (incompatible order)",
                     Attempt.events(longestReader.attempt(), txn.attempt()),
                     elements + " is not a prefix of " + longestRead + " in " + key);
         }
         if (elements.size() != elements.stream().distinct().count()) {
-            reportViolation(findings, "one append happened twice", txn, key + " was " + elements);
+            reportViolation(findings, "an append was applied twice", txn, key + " was " + elements);
         }
         for (JsonElement element : elements) {
             Txn writer = writer(key, element);
             if (writer == null) {
                 reportViolation(
-                        findings, "an element comes from nowhere", txn, "nobody appended " + element + " to " + key);
+                        findings, "a read returned an element that was never written", txn, "no transaction appended " + element + " to " + key);
             } else if (writer.attempt().isFail()) {
                 findings.violation(
-                        "a transaction that failed was read (G1a)",
+                        "a read saw the write of a failed transaction (G1a)",
                         Attempt.events(writer.attempt(), txn.attempt()),
-                        element + " in " + key + " is of a transaction that was refused");
+                        element + " in " + key + " was written by a rejected transaction");
             }
         }
         checkNoIntermediateRead(findings, txn, key, elements);
@@ -129,7 +129,7 @@ final class VersionOrders {
                 && writer.id() != txn.id()
                 && !writer.appends(key).getLast().equals(elements.getLast())) {
             findings.violation(
-                    "a transaction was read half done (G1b)",
+                    "a read saw the intermediate state of a transaction (G1b)",
                     Attempt.events(writer.attempt(), txn.attempt()),
                     key + " ends with " + elements.getLast() + ", after which the same transaction appended "
                             + writer.appends(key).getLast());
