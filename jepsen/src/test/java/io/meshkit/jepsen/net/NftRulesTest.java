@@ -43,7 +43,7 @@ class NftRulesTest {
     @Test
     void block_unknownNode_isRefused() {
         assertThatThrownBy(() -> NftRules.block(List.of(new Link("a", "c")), ADDRESSES))
-                .hasMessageContaining("no node c");
+                .hasMessageContaining("unknown node c");
     }
 
     @Test

@@ -68,7 +68,7 @@ class MixedWorkloadTest {
         assertThatThrownBy(() -> Workloads.create(List.of("idem", "idme"), plan))
                 .hasMessageContaining("idme");
         assertThatThrownBy(() -> Workloads.create(List.of("idem", "idem"), plan))
-                .hasMessageContaining("once");
+                .hasMessageContaining("contains a duplicate");
     }
 
     @Test

@@ -88,10 +88,10 @@ class IncarnationAnnouncerTest {
         slowReply.completeExceptionally(RegistryException.of(ErrorCode.NO_LEADER, "connection refused", "retry"));
         assertThat(announcer.refusal()).isEmpty();
 
-        RegistryException refused = RegistryException.of(ErrorCode.FORBIDDEN, "a former member", "stop it");
+        RegistryException refused = RegistryException.of(ErrorCode.FORBIDDEN, "a former member", "Stop it.");
         replies.put(SLOW, CompletableFuture.failedFuture(refused));
         announcer.sweep(TimeUnit.SECONDS.toNanos(5));
-        assertThat(announcer.refusal()).contains("a former member; stop it");
+        assertThat(announcer.refusal()).contains("a former member. Stop it.");
 
         replies.put(SLOW, ACCEPTS);
         announcer.sweep(TimeUnit.SECONDS.toNanos(10));

@@ -110,7 +110,7 @@ class ShardGrowthBenchmarkTest {
         assertThat(root.resolve("growth.md")).hasContent(GrowthTable.format(results));
         assertThat(root.resolve("growth-shards.svg")).hasContent(GrowthPlots.plotByShards(results));
         assertThat(root.resolve("growth-watchers.svg")).doesNotExist();
-        assertThat(said.toString()).contains("no list");
+        assertThat(said.toString()).contains("skipped the unsupported workload list");
     }
 
     @Test

@@ -61,7 +61,7 @@ class HtmlReportTest {
         String page = HtmlReport.render(results);
         assertThat(page)
                 .contains("meshkit/grpc : etcd")
-                .contains("<td class=good>2.00 (1.67–3.00)</td>")
+                .contains("<td class=good>2.00 (1.67 to 3.00)</td>")
                 .contains("vm &lt;x&gt;")
                 .contains("3 whole rounds before them were for warming up")
                 .contains("<svg")

@@ -41,7 +41,7 @@ import java.util.TreeMap;
  */
 record LiveScenario(Scenario scenario, MeshKitClient client, String changeTicket, ScenarioEvaluator evaluator) {
     private static final long NO_SEED = 0;
-    private static final List<String> NO_SKIPPED_FAULTS = List.of();
+    private static final List<TestInfo.Skipped> NO_SKIPPED_FAULTS = List.of();
     private static final int RATE_DEFAULT = 20;
 
     void run(Path directory) throws IOException, InterruptedException {

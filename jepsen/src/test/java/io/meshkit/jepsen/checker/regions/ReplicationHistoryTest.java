@@ -26,21 +26,21 @@ class ReplicationHistoryTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             18 | "value":2            | "value":9        | target-is-prefix      | that its origin does not have
-            18 | ."rev":2.*?}]},      | ''               | target-is-prefix      | left out or repeated
-            18 | (."rev":2.*?}]},)    | $1$1             | target-is-prefix      | left out or repeated
-            5  | "a":1                | "a":1,"b":2      | target-is-prefix      | not those of its position
-            20 | "b":2                | "b":2,"c":4      | target-is-prefix      | not those of its position
+            18 | ."rev":2.*?}]},      | ''               | target-is-prefix      | skipped or repeated
+            18 | (."rev":2.*?}]},)    | $1$1             | target-is-prefix      | skipped or repeated
+            5  | "a":1                | "a":1,"b":2      | target-is-prefix      | do not match its replication position
+            20 | "b":2                | "b":2,"c":4      | target-is-prefix      | do not match its replication position
             11 | true                 | false            | old-epochs-refused    | under an old epoch
             16 | "entries":.*]        | "entries":[]     | old-epochs-refused    | under an old epoch
-            7  | "us"                 | "eu"             | old-epochs-refused    | not its own
-            11 | "epoch":31           | "epoch":22       | old-epochs-refused    | has not grown
+            7  | "us"                 | "eu"             | old-epochs-refused    | was not the primary
+            11 | "epoch":31           | "epoch":22       | old-epochs-refused    | did not increase the epoch
             18 | "before":.11,2]      | "before":[11,1]  | planned-loses-nothing | without a forced failover
             3  | w2                   | w9               | planned-loses-nothing | in no region
-            4  | "ok"                 | "fail"           | planned-loses-nothing | refused write was made
-            17 | w5                   | w3               | planned-loses-nothing | made twice
-            16 | "entries":.*]        | "entries":[]     | losses-are-listed     | is not listed
+            4  | "ok"                 | "fail"           | planned-loses-nothing | rejected write was applied
+            17 | w5                   | w3               | planned-loses-nothing | applied twice
+            16 | "entries":.*]        | "entries":[]     | losses-are-listed     | missing from the loss report
             17 | "before":.22,3]      | "before":[22,4]  | losses-are-listed     | was not lost
-            16 | "records":1          | "records":2      | losses-are-listed     | number of losses
+            16 | "records":1          | "records":2      | losses-are-listed     | count does not match
             14 | sdk                  | eu               | writes-resume         | never wrote
             """)
     void violation_isFoundByItsChecker(int index, String pattern, String wrong, String checker, String what)
