@@ -8,7 +8,8 @@
  * deadline.
  *
  * <p>This package is the whole public API. The {@code internal} packages are not exported, and may change in any
- * release.
+ * release. They use this package's value types and interfaces, but never its entry points, and have no cycle among
+ * themselves.
  */
 @NullMarked
 package io.meshkit.client;

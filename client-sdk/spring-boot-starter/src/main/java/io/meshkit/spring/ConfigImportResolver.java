@@ -2,7 +2,6 @@ package io.meshkit.spring;
 
 import io.meshkit.spring.internal.config.FilePathBinding;
 import io.meshkit.spring.internal.switches.MeshKitEnabled;
-import io.meshkit.spring.internal.switches.TestRegistryOverride;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.boot.context.config.ConfigDataLocation;

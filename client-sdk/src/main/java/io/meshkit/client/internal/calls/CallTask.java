@@ -1,4 +1,5 @@
 package io.meshkit.client.internal.calls;
+import io.meshkit.client.internal.supervision.Backoff;
 
 import com.google.protobuf.Message;
 import io.grpc.Metadata;

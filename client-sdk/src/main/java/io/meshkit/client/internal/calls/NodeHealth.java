@@ -1,4 +1,5 @@
 package io.meshkit.client.internal.calls;
+import io.meshkit.client.internal.supervision.Backoff;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

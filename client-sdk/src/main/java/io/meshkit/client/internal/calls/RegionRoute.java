@@ -1,4 +1,5 @@
 package io.meshkit.client.internal.calls;
+import io.meshkit.client.internal.supervision.Backoff;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;

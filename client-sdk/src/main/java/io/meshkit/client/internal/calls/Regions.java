@@ -2,7 +2,6 @@ package io.meshkit.client.internal.calls;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
-import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.NodeAddress;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * current region. Thread-safe.
  */
 public final class Regions {
-    private static final Logger LOG = LoggerFactory.getLogger(MeshKitClient.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.meshkit.client.MeshKitClient");
 
     private final NodeRouter home;
     private final @Nullable Function<Endpoint, NodeChannel> channelFactory;

@@ -2,7 +2,6 @@ package io.meshkit.client.internal.supervision;
 
 import io.meshkit.client.RetryPolicy;
 import io.meshkit.client.TaskStatus;
-import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.Scheduler;

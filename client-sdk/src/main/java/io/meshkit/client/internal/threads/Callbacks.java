@@ -1,6 +1,5 @@
 package io.meshkit.client.internal.threads;
 
-import io.meshkit.client.BackgroundTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +69,7 @@ public final class Callbacks {
 
     private void warnOfStuckExecutor() {
         if (isExecutorStuck.compareAndSet(false, true)) {
-            LoggerFactory.getLogger(BackgroundTask.class)
+            LoggerFactory.getLogger("io.meshkit.client.BackgroundTask")
                     .warn(
                             "The callback executor has not started a callback within {} s, so the client runs it on a thread"
                                     + " of its own. Next step: Give the executor more threads, and do not let it discard tasks.",

@@ -10,7 +10,7 @@ import io.meshkit.client.RetryPolicy;
 import io.meshkit.client.WatchSettings;
 import io.meshkit.client.WatchSignal;
 import io.meshkit.client.internal.calls.AttemptPermit;
-import io.meshkit.client.internal.calls.Backoff;
+import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeChannel;

@@ -1,4 +1,4 @@
-/** The properties that turn the starter off or redirect it in tests. This package is not public API. */
+/** The property that turns the starter off. This package is not public API. */
 @NullMarked
 package io.meshkit.spring.internal.switches;
 

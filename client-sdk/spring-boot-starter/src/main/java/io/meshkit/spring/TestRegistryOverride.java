@@ -1,6 +1,5 @@
-package io.meshkit.spring.internal.switches;
+package io.meshkit.spring;
 
-import io.meshkit.spring.MeshKitProperties;
 import java.nio.file.Path;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -9,7 +8,7 @@ import org.springframework.boot.context.properties.bind.Binder;
  * Points the starter at the testkit's registry. The testkit does not simply set {@code meshkit.context}, because
  * endpoints and credentials take precedence over that file, and one property source cannot unset another's values.
  */
-public final class TestRegistryOverride {
+final class TestRegistryOverride {
     private static final String PROPERTY = "meshkit.testkit.client-yaml";
 
     private TestRegistryOverride() {}
@@ -18,7 +17,7 @@ public final class TestRegistryOverride {
      * If the test has a registry of its own, returns properties with that registry's {@code client.yaml} as the
      * context, and with the endpoints, CA, credentials and transport unset.
      */
-    public static MeshKitProperties apply(MeshKitProperties properties, Binder binder) {
+    static MeshKitProperties apply(MeshKitProperties properties, Binder binder) {
         return binder.bind(PROPERTY, String.class)
                 .map(file -> new MeshKitProperties(
                         Path.of(file),

@@ -1,4 +1,4 @@
-package io.meshkit.client.internal.calls;
+package io.meshkit.client.internal.supervision;
 
 import io.meshkit.client.RetryPolicy;
 import java.util.concurrent.ThreadLocalRandom;
