@@ -145,10 +145,7 @@ final class CachedService {
 
     private CompletableFuture<ResolveServiceResponse> handleNotAllowed() {
         stopWatching();
-        return reportAndReturnEmpty(RegistryException.of(
-                ErrorCode.FORBIDDEN,
-                "the credential may not resolve it",
-                "An administrator can grant that with omnirelay mesh access grant --calls."));
+        return reportAndReturnEmpty(ClientErrors.discoveryForbidden());
     }
 
     private CompletableFuture<ResolveServiceResponse> handleResolveFailure(
@@ -175,11 +172,7 @@ final class CachedService {
     }
 
     private CompletableFuture<ResolveServiceResponse> reportAndReturnEmpty(RegistryException reason) {
-        access.degraded(RegistryException.of(
-                reason.code(),
-                "service " + request.getName() + " cannot be resolved, and has no endpoints: "
-                        + reason.detail().getMessage(),
-                reason.detail().getHint()));
+        access.degraded(ClientErrors.serviceUnresolved(request.getName(), reason));
         return CompletableFuture.completedFuture(ResolveServiceResponse.getDefaultInstance());
     }
 

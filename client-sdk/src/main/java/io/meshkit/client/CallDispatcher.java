@@ -1,4 +1,5 @@
 package io.meshkit.client;
+import io.meshkit.client.internal.calls.CallErrors;
 
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
@@ -108,13 +109,9 @@ final class CallDispatcher implements CallContext {
                     () -> endpoints.forEach(endpoint -> nodes.add(channelFactory.apply(endpoint))));
             opened = true;
         } catch (IllegalArgumentException e) {
-            throw NodeChannel.invalidTlsFiles(e);
+            throw CallErrors.invalidTlsFiles(e);
         } catch (UnsupportedOperationException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    String.valueOf(e.getMessage()),
-                    "Use another transport: auto, http2 or grpc.",
-                    e);
+            throw ClientErrors.transportUnavailable(e);
         } finally {
             if (!opened) {
                 close();

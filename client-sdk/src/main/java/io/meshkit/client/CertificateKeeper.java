@@ -174,11 +174,7 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
             failed(e, last);
         } catch (IOException e) {
             failed(
-                    RegistryException.of(
-                            ErrorCode.INTERNAL,
-                            "the renewed certificate cannot be written: " + e.getMessage(),
-                            "check that the directory is writable and has free space",
-                            e),
+                    ClientErrors.certificateWriteFailed(e),
                     false);
         } catch (RuntimeException | Error e) {
             failed(Problems.of(e), false);

@@ -83,24 +83,24 @@ public record ClientContext(
             // true: YAML nulls and merge keys are interpreted instead of being read as strings.
             tree = YamlReader.readValues(TextFiles.read(file), true);
         } catch (IOException e) {
-            throw invalid(file, "cannot be read: " + e.getMessage());
+            throw ClientErrors.invalidContext(file, "cannot be read: " + e.getMessage());
         } catch (YAMLException | TextLimits.ExceededException e) {
-            throw invalid(file, String.valueOf(e.getMessage()));
+            throw ClientErrors.invalidContext(file, String.valueOf(e.getMessage()));
         }
         try {
             return parse(tree, file.toAbsolutePath().normalize());
         } catch (IllegalArgumentException e) {
-            throw invalid(file, String.valueOf(e.getMessage()));
+            throw ClientErrors.invalidContext(file, String.valueOf(e.getMessage()));
         }
     }
 
     private static ClientContext parse(@Nullable Object tree, Path file) {
         Map<?, ?> map = mapping(tree, "the file", KEYS);
         if (!API_VERSION.equals(map.get("apiVersion")) || !KIND.equals(map.get("kind"))) {
-            throw new IllegalArgumentException("apiVersion must be " + API_VERSION + " and kind " + KIND);
+            throw new IllegalArgumentException("apiVersion must be " + API_VERSION + " and kind must be " + KIND);
         }
         if (!(map.get("endpoints") instanceof List<?> entries) || entries.isEmpty()) {
-            throw new IllegalArgumentException("endpoints must name at least one node");
+            throw new IllegalArgumentException("endpoints must list at least one node");
         }
         List<Endpoint> endpoints = new ArrayList<>();
         for (Object entry : entries) {
@@ -156,12 +156,7 @@ public record ClientContext(
         return value == null ? null : file.resolveSibling(value.toString()).normalize();
     }
 
-    private static RegistryException invalid(Path file, String problem) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                file + ": " + problem,
-                "Name the client.yaml of a quorum, or the directory that holds it.");
-    }
+    
 
     /** Returns the text of the file, with paths relative to the given absolute directory. */
     public String toYaml(Path directory) {
@@ -200,8 +195,8 @@ public record ClientContext(
             return Optional.empty();
         }
         return Optional.of("the context " + (name.isEmpty() ? "" : name + " ")
-                + "names a certificate and a token: the certificate " + certificate + " is used, and " + tokenFile
-                + " is not used. Leave one of them out");
+                + "has both a certificate and a token: the certificate " + certificate + " is used, and " + tokenFile
+                + " is not used. Remove one of them");
     }
 
     private static boolean isGeneratedAdminPair(Path certificate, Path tokenFile) {

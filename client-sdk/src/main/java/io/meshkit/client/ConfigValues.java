@@ -78,20 +78,13 @@ public final class ConfigValues {
         try {
             return Binder.bind(values.tree(), type);
         } catch (RuntimeException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "config " + name + " does not bind to " + type.getSimpleName() + ": " + e.getMessage(),
-                    "Correct the document, or restore an earlier version with omnirelay mesh config rollback.",
-                    e);
+            throw ClientErrors.configBindingFailed(name, type, e);
         }
     }
 
     private MergedDocuments documents() {
         if (documents == null) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "config " + name + " is plain text, which has no keys",
-                    "Read its whole text, or store it with the format yaml, json or properties.");
+            throw ClientErrors.configIsPlainText(name);
         }
         return documents;
     }

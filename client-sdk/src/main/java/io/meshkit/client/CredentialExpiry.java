@@ -92,7 +92,7 @@ record CredentialExpiry(WhoAmIResponse caller, @Nullable Duration lifetime) {
         }
         return caller.getRenewable()
                 ? "Its renewal has failed so far. Check the connection to the registry."
-                : "It is not renewable. Replace it, or ask an administrator to run: omnirelay mesh access tokens"
+                : "It is not renewable. Replace it, or have an administrator run: omnirelay mesh access tokens"
                         + " make-renewable " + caller.getCredentialId();
     }
 

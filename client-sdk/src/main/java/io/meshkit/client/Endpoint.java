@@ -20,7 +20,7 @@ public record Endpoint(String node, String host, int httpsPort, int grpcPort) {
 
     private static void checkPort(int port, int min) {
         if (port < min || port > 65_535) {
-            throw new IllegalArgumentException("port " + port + " is outside " + min + "–65535");
+            throw new IllegalArgumentException("port " + port + " is outside the range " + min + " to 65535");
         }
     }
 

@@ -129,10 +129,7 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
     private LeadershipHandle handle() {
         LeadershipHandle handle = heldLeadership;
         if (handle == null) {
-            throw RegistryException.of(
-                    ErrorCode.LEASE_EXPIRED,
-                    "lock " + election.scope() + " is not held",
-                    "Call tryLock, and check its result.");
+            throw ClientErrors.lockNotHeld(election.scope());
         }
         return handle;
     }

@@ -53,7 +53,8 @@ public final class InformerBuilder<T extends Message> {
         FieldDescriptor watch = request.getDescriptorForType().findFieldByName("watch");
         if (!request.getField(watch).equals(WatchOptions.getDefaultInstance())) {
             throw new IllegalArgumentException(
-                    "an informer chooses where its watch starts: leave out watch in the request");
+                    "the request must not set the field watch, because the informer sets its own watch"
+                        + " options");
         }
         // Events need not carry a record's previous version, because the cache already has it.
         this.request = request.toBuilder()
@@ -69,7 +70,7 @@ public final class InformerBuilder<T extends Message> {
      */
     public InformerBuilder<T> index(String name, Function<? super T, ? extends Collection<String>> keys) {
         if (indexes.putIfAbsent(name, Registered.here(keys)) != null) {
-            throw new IllegalArgumentException("two indexes are named " + name);
+            throw new IllegalArgumentException("duplicate index name: " + name);
         }
         return this;
     }

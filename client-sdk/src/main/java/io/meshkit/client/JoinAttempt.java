@@ -49,10 +49,7 @@ public record JoinAttempt(KeyPair keys, String requestId) {
                 // Reported below, without quoting the text.
             }
         }
-        throw RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "the text is not a saved join attempt",
-                "start a new join, with another token if necessary");
+        throw ClientErrors.malformedJoinAttempt();
     }
 
     /** Returns the request id, and omits the private key. */

@@ -21,10 +21,7 @@ public record JoinTicket(String id, String bearer, String anchorSha256) {
     public static JoinTicket parse(String text) {
         Matcher matcher = TOKEN_FORMAT.matcher(text.strip());
         if (!matcher.matches()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "that is no join token",
-                    "pass it as issue-token printed it: mkj_, 16 digits, a secret and 64 digits, separated by _");
+            throw ClientErrors.malformedJoinToken();
         }
         return new JoinTicket("j-" + matcher.group(2), matcher.group(1), matcher.group(3));
     }

@@ -56,7 +56,7 @@ public final class Joiner {
      */
     public Joiner(List<Endpoint> servers) {
         if (servers.isEmpty()) {
-            throw new IllegalArgumentException("name at least one server");
+            throw new IllegalArgumentException("at least one server is required");
         }
         this.servers = List.copyOf(servers);
     }
@@ -89,14 +89,10 @@ public final class Joiner {
                 }
                 lastError = e;
             } catch (IOException | GeneralSecurityException e) {
-                lastError = RegistryException.of(
-                        ErrorCode.NO_LEADER,
-                        server.host() + ":" + server.httpsPort() + " cannot be asked: " + e.getMessage(),
-                        "check the address, and whether the node runs",
-                        e);
+                lastError = ClientErrors.joinServerUnreachable(server, e);
             }
         }
-        throw lastError == null ? new IllegalStateException("no server") : lastError;
+        throw lastError == null ? new IllegalStateException("no server to join through is configured") : lastError;
     }
 
     /** Returns true if the error is retryable: another server, or the same one later, may succeed. */
@@ -114,12 +110,7 @@ public final class Joiner {
         // The anchor is the servers' CA certificates. It is trusted only if its hash matches the one in the token.
         TrustAnchor anchor = TrustAnchor.fetchUnverified(server);
         if (!anchor.sha256().equals(ticket.anchorSha256())) {
-            throw RegistryException.of(
-                    ErrorCode.UNAUTHENTICATED,
-                    server.host() + ":" + server.httpsPort() + " is not of the quorum that issued the join token;"
-                            + " the token was not sent",
-                    "check the server's address and the token; after a change of the servers' CA, ask for another"
-                            + " token");
+            throw ClientErrors.joinServerUntrusted(server);
         }
         String quorumId = anchor.fetchVerified(server).quorumId();
         String keySha256 = Pkcs10.keySha256(keys);

@@ -1,4 +1,5 @@
 package io.meshkit.client;
+import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -143,10 +144,7 @@ public final class LeaderLoop implements BackgroundTask, AutoCloseable {
                     return;
                 }
             }
-            RegistryException problem = RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the task has not returned " + RETURN_TIMEOUT_SECONDS + " s after its term ended",
-                    "Make the task return when it is interrupted. This process resigns or campaigns only then.");
+            RegistryException problem = ClientErrors.leaderTaskOverdue(RETURN_TIMEOUT_SECONDS);
             if (closing.isDone()) {
                 supervision.warnAfterClose(problem);
             } else {
@@ -262,7 +260,7 @@ public final class LeaderLoop implements BackgroundTask, AutoCloseable {
         if (thrown == null) {
             workSupervision.succeeded();
         } else if (wasLeading || !isCausedByEndOfTerm(thrown)) {
-            workSupervision.failed(Problems.thrownBy("the task", thrown));
+            workSupervision.failed(TaskErrors.thrownBy("the task", thrown));
         }
     }
 

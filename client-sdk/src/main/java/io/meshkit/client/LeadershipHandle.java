@@ -112,7 +112,7 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
 
         @Override
         public void lost(String reason) {
-            elected.completeExceptionally(lostError(reason));
+            elected.completeExceptionally(ClientErrors.candidacyEnded(reason));
             onLost.accept(reason);
         }
     }
@@ -140,7 +140,7 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
     /** Returns the fencing token, or throws LEASE_EXPIRED unless {@link #isLeader} is true. */
     public long fencingToken() {
         if (!isLeader()) {
-            throw lostError("scope " + election.scope() + " is not led by this candidate");
+            throw ClientErrors.notLeader(election.scope());
         }
         return elected.join();
     }
@@ -166,7 +166,7 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
     /** Gives up the leadership or the position in the queue. The next candidate is elected immediately. */
     public void resign() {
         lease.close();
-        elected.completeExceptionally(lostError("resigned"));
+        elected.completeExceptionally(ClientErrors.resigned(election.scope()));
         election.resign(candidateId, lease.id());
     }
 
@@ -181,7 +181,7 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
      */
     CompletableFuture<Void> release() {
         lease.close();
-        elected.completeExceptionally(lostError("closed"));
+        elected.completeExceptionally(ClientErrors.candidacyClosed(election.scope()));
         synchronized (this) {
             if (resignation == null) {
                 resignation = election.tryToResign(candidateId, lease.id(), CLOSE_TIMEOUT);
@@ -198,7 +198,5 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
         }
     }
 
-    private static RegistryException lostError(String reason) {
-        return RegistryException.of(ErrorCode.LEASE_EXPIRED, reason, "campaign again");
-    }
+    
 }

@@ -1,4 +1,5 @@
 package io.meshkit.client;
+import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -132,7 +133,7 @@ final class LeaseKeeper {
     private void reportLost(TrackedLease lease, String reason) {
         observer.leaseEnded(lease.id, true);
         RegistryException cause = lease.supervision.currentFailure();
-        lease.supervision.stop(Problems.leaseLost(
+        lease.supervision.stop(TaskErrors.leaseLost(
                 cause == null ? reason : reason + "; the last keep-alive failed with " + cause.getMessage()));
         lease.listener.lost(reason);
     }
@@ -209,7 +210,7 @@ final class LeaseKeeper {
                         // If the call was rejected for mixing regions, the error lists the primary region's leases.
                         Set<Long> primaryLeaseIds = LeaseSplit.primaryLeaseIds(ids, failure);
                         RegistryException problem = failure == null
-                                ? RegistryException.of(ErrorCode.INTERNAL, "a keep-alive's response omits leases", "")
+                                ? ClientErrors.incompleteKeepAliveResponse(dueLeases.size(), response.getLeasesCount())
                                 : Problems.of(failure);
                         dueLeases.forEach(lease -> lease.supervision.failedBriefly(problem));
                         scheduleRetry(dueLeases, primaryLeaseIds, problem.code());
@@ -252,7 +253,7 @@ final class LeaseKeeper {
             reportLost(
                     lease,
                     "lease " + lease.id
-                            + (ended ? " has expired or was revoked" : " has lost its grant in a forced failover"));
+                            + (ended ? " has expired or was revoked" : " is no longer valid after a forced failover to another region"));
         } else {
             lease.supervision.succeeded();
             lease.listener.kept(status);

@@ -44,11 +44,8 @@ public class LeasesApi {
      */
     public LeaseHandle keepAlive(long id, Duration ttl, long sentNanos, LeaseListener listener) {
         Objects.requireNonNull(listener, "listener");
-        Requests.require(id > 0, "the lease id " + id + " is invalid", "Use the id from the registration or campaign.");
-        Requests.require(
-                ttl.compareTo(Duration.ZERO) > 0,
-                "the TTL " + ttl + " is not positive",
-                "Use the TTL that was requested.");
+        if (id <= 0) { throw ClientErrors.invalidLeaseId(id); }
+        if (ttl.compareTo(Duration.ZERO) <= 0) { throw ClientErrors.ttlNotPositive(ttl); }
         Supervision supervision = client.supervisor().start(TaskStatus.Kind.LEASE, Long.toString(id));
         Callback callback = supervision.callback("the listener");
         Executor executor = client.callbacks().newSerialExecutor();

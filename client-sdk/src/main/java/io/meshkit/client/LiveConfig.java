@@ -1,4 +1,5 @@
 package io.meshkit.client;
+import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -77,7 +78,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
                         startResult.completeExceptionally(liveConfig
                                 .problem()
                                 .orElseGet(() -> inTime
-                                        ? notFound(name)
+                                        ? ClientErrors.configNotFound(name)
                                         : liveConfig.timedOut(
                                                 name, client.settings().deadline())));
                     }
@@ -95,29 +96,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
     }
 
     private RegistryException timedOut(String name, Duration deadline) {
-        String message = "config " + name + " could not be read within " + deadline.toMillis() + " ms: ";
-        String hint = "Check the quorum with omnirelay quorum status.";
-        if (hasReceivedDocument) {
-            return RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    message + "binding it to " + type.getName() + " has not finished",
-                    "Do not block in the constructors of that class.");
-        }
-        RegistryException cause = supervision.currentFailure();
-        if (cause == null) {
-            return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, message + "no node has answered the watch", hint);
-        }
-        ErrorDetail detail = cause.detail();
-        return RegistryException.of(
-                ErrorCode.DEADLINE_EXCEEDED,
-                message + detail.getMessage(),
-                detail.getHint().isEmpty() ? hint : detail.getHint(),
-                cause);
-    }
-
-    private static RegistryException notFound(String name) {
-        return RegistryException.of(
-                ErrorCode.NOT_FOUND, "config " + name + " does not exist", "Create it with omnirelay mesh config put.");
+        return hasReceivedDocument ? ClientErrors.configBindingTimedOut(name, deadline, type) : ClientErrors.configReadTimedOut(name, deadline, supervision.currentFailure());
     }
 
     /** Returns the last good value without blocking. */
@@ -174,7 +153,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
             } catch (Throwable e) { // Binding runs the constructors of the application's classes.
                 RegistryException error = e instanceof RegistryException invalid
                         ? invalid
-                        : Problems.thrownBy("the constructor of " + type.getName(), e);
+                        : TaskErrors.thrownBy("the constructor of " + type.getName(), e);
                 report(error);
                 // Readers of the document see the reason, and an exception's message may contain a secret.
                 reporter.rejected(
@@ -199,7 +178,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
 
         @Override
         public void deleted(String name, ConfigDocument before) {
-            report(notFound(name));
+            report(ClientErrors.configNotFound(name));
         }
 
         @Override
@@ -219,12 +198,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
         private void report(RegistryException error) {
             problem = error;
             if (currentValue != null) {
-                versions.degraded(RegistryException.of(
-                        error.code(),
-                        error.detail().getMessage() + "; keeping the value of revision " + revision(),
-                        error.detail().getHint().isEmpty()
-                                ? "Correct the document."
-                                : error.detail().getHint()));
+                versions.degraded(ClientErrors.configUpdateIgnored(error, revision()));
             }
         }
     }

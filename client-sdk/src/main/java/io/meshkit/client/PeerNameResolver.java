@@ -62,7 +62,7 @@ final class PeerNameResolver extends NameResolver {
 
     private Status unknownPeers(RegistryException cause) {
         return Status.UNAVAILABLE
-                .withDescription("the peers with the role " + role + " are not known")
+                .withDescription("failed to load the peers with the role " + role + " from the registry")
                 .withCause(cause);
     }
 
@@ -84,7 +84,7 @@ final class PeerNameResolver extends NameResolver {
                 .setAddressesOrError(
                         groups.isEmpty()
                                 ? StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("no peer with the role " + role
-                                        + " and an endpoint " + TRANSPORT + " is available"))
+                                        + " and a " + TRANSPORT + " endpoint is available"))
                                 : StatusOr.fromValue(groups))
                 .build());
     }

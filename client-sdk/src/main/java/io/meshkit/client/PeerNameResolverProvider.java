@@ -59,7 +59,7 @@ public final class PeerNameResolverProvider extends NameResolverProvider {
         String role = path.startsWith("/") ? path.substring(1) : path;
         if (role.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the target names no role: " + target + " should be like meshkit:///orders");
+                    "the target " + target + " has no role; expected meshkit:///ROLE, such as meshkit:///orders");
         }
         return new PeerNameResolver(client, role, region, zone);
     }

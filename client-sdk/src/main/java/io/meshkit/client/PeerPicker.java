@@ -70,7 +70,7 @@ public final class PeerPicker {
      */
     public PeerPicker speaking(String... transports) {
         if (transports.length == 0) {
-            throw new IllegalArgumentException("name at least one transport, such as http");
+            throw new IllegalArgumentException("specify at least one transport, such as http");
         }
         return new PeerPicker(peers, version, region, zone, List.of(transports));
     }

@@ -51,11 +51,7 @@ public final class Renewer {
         try {
             return Pem.certificate(Files.readString(file));
         } catch (IOException | CertificateException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    file + " cannot be read as a certificate: " + e.getMessage(),
-                    "Name a directory that omnirelay mesh bootstrap join has filled.",
-                    e);
+            throw ClientErrors.unreadableCertificate(file, e);
         }
     }
 
@@ -90,10 +86,7 @@ public final class Renewer {
 
     private void requireFileInDirectory(@Nullable Path file, String name) {
         if (file == null || !file.equals(directory.resolve(name))) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    directory.resolve(JoinedIdentity.CONTEXT_FILE) + " does not name " + name + " beside it",
-                    "Name a directory that omnirelay mesh bootstrap join has filled.");
+            throw ClientErrors.fileNotInContext(directory, name);
         }
     }
 
@@ -111,7 +104,7 @@ public final class Renewer {
             }
             return request.build();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a new key cannot sign", e);
+            throw new IllegalStateException("failed to sign the certificate request with the new key", e);
         }
     }
 
@@ -170,7 +163,7 @@ public final class Renewer {
                 }
             }
         }
-        throw lastError == null ? new IllegalStateException("the context has no nodes") : lastError;
+        throw lastError == null ? new IllegalStateException("the client context has no endpoints") : lastError;
     }
 
     private CredentialFiles credentialFiles() {

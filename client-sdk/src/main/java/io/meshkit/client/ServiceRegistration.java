@@ -335,11 +335,7 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
             Peer existing = client.peers().get(peer.getId());
             if (existing.hasLease() && isNewerLease(existing.getLease(), ownLease)) {
                 if (transitionTo(State.REPLACED, null)) {
-                    supervision.stop(RegistryException.of(
-                            ErrorCode.ALREADY_EXISTS,
-                            "another process has registered as peer " + peerId
-                                    + ", so this one is no longer registered",
-                            "This is expected in a rolling update. Otherwise give each process its own peer id."));
+                    supervision.stop(ClientErrors.registrationReplaced(peerId));
                     notifyListener(() -> listener.replaced(existing));
                 }
                 return;

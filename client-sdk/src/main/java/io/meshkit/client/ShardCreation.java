@@ -36,10 +36,7 @@ final class ShardCreation {
 
     CompletableFuture<List<Shard>> create(int count) {
         if (count < 1 || count > COUNT_MAX || namespace.isEmpty()) {
-            return CompletableFuture.failedFuture(RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "cannot create " + count + " shards in namespace '" + namespace + "'",
-                    "Name a namespace and a count from 1 to " + COUNT_MAX + "."));
+            return CompletableFuture.failedFuture(ClientErrors.invalidShardCreation(namespace, count, COUNT_MAX));
         }
         ListShardsRequest listRequest =
                 ListShardsRequest.newBuilder().setNamespace(namespace).build();

@@ -272,11 +272,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         } else if (peer.isReplaced()) {
             releaseAllAndEnter(
                     State.REPLACED,
-                    RegistryException.of(
-                            ErrorCode.ALREADY_EXISTS,
-                            "another process has registered as peer " + nodeId()
-                                    + ", so this one has released its shards",
-                            "This is expected in a rolling update. Otherwise give each process its own node id."));
+                    ClientErrors.workerReplaced(nodeId()));
         } else if (awaitingHandlersBeforeRegistering
                 && (slots.busyCount() == 0
                         || context.nanoTime() - leaseEndedNanos
@@ -294,10 +290,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     /** A worker cannot register while its peer is refused, and must not seem to be starting. */
     private void checkPeer() {
         if (state == State.REGISTERING && peer.isRefused()) {
-            peerSupervision.failed(RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the registry refuses to register the worker's peer " + nodeId(),
-                    "See the problem of the registration " + nodeId() + "."));
+            peerSupervision.failed(ClientErrors.workerPeerRejected(nodeId()));
         } else {
             peerSupervision.succeeded();
         }
@@ -449,7 +442,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         boolean interrupted = Thread.interrupted();
         try {
             if (!awaitClosed(options.closeWithin())) {
-                LOG.warn("{} is closed, but its handlers still work on {}", lease, heldShards.keySet());
+                LOG.warn("Timed out closing {}; its handlers are still working on the shards {}", lease, heldShards.keySet());
             }
         } catch (InterruptedException e) {
             interrupted = true;

@@ -150,14 +150,9 @@ public final class ShardOwnerOptions {
         }
         Requests.requireTtl(leaseTtl);
         double weight = worker.getWeight();
-        Requests.require(
-                weight == 0 || (weight >= WEIGHT_MIN && weight <= WEIGHT_MAX),
-                "the weight " + weight + " is out of range",
-                "Use a weight from 0.001 to 1000.");
-        Requests.require(
-                Double.isFinite(worker.getCapacity()) && worker.getCapacity() >= 0,
-                "the capacity " + worker.getCapacity() + " is out of range",
-                "Use a positive number, or 0 for no limit.");
+        boolean isWeightValid = weight == 0 || (weight >= WEIGHT_MIN && weight <= WEIGHT_MAX);
+        if (!isWeightValid) { throw ClientErrors.weightOutOfRange(weight); }
+        if (!Double.isFinite(worker.getCapacity()) || worker.getCapacity() < 0) { throw ClientErrors.capacityOutOfRange(worker.getCapacity()); }
     }
 
     Consumer<ShardOwner.State> stateListener() {

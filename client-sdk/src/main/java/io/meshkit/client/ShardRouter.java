@@ -62,7 +62,7 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
         awaitSynced();
         Optional<Shard> shard = shard(key);
         if (shard.isEmpty() && !noShardsLogged.getAndSet(true)) {
-            LOG.warn("there is no route: {}", noShards().getMessage());
+            LOG.warn("Cannot route any key: {}", ClientErrors.noShards(namespace).getMessage());
         }
         return shard.filter(Shard::hasHolder).map(this::route);
     }
@@ -75,22 +75,14 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
      */
     public ShardRoute require(String key) {
         awaitSynced();
-        Shard shard = shard(key).orElseThrow(this::noShards);
+        Shard shard = shard(key).orElseThrow(() -> ClientErrors.noShards(namespace));
         if (!shard.hasHolder()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "no worker holds shard " + namespace + "/" + shard.getShardId(),
-                    "Try again, and check that workers run: omnirelay mesh workers list.");
+            throw ClientErrors.shardNotHeld(namespace, shard.getShardId());
         }
         return route(shard);
     }
 
-    private RegistryException noShards() {
-        return RegistryException.of(
-                ErrorCode.NOT_FOUND,
-                "namespace " + namespace + " has no shards",
-                "Check the name, or create them: omnirelay mesh shards create " + namespace + " --count 64.");
-    }
+    
 
     private ShardRoute route(Shard shard) {
         ShardHolder holder = shard.getHolder();
@@ -121,11 +113,7 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
                     || !peers.awaitSynced(syncTimeout)
                     || !keySpaceUpdater.initialized.await(syncTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 RegistryException cause = taskStatus().lastProblem();
-                throw RegistryException.of(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "the shards of " + namespace + " are not known yet"
-                                + (cause == null ? "" : ": " + cause.detail().getMessage()),
-                        "Check that the quorum answers.");
+                throw ClientErrors.shardsNotLoaded(namespace, cause);
             }
         } catch (InterruptedException e) {
             throw Blocking.interrupted("the shards of " + namespace, e);

@@ -13,6 +13,6 @@ final class TestFakes {
 
     static UnsupportedOperationException notOverridden(String method) {
         return new UnsupportedOperationException(
-                "this fake has no answer to " + method + ": override the method that calls it");
+                "this fake does not implement " + method + "; override the method that calls it");
     }
 }

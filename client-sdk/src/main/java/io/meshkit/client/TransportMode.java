@@ -42,7 +42,7 @@ public enum TransportMode {
         }
         throw new IllegalArgumentException("transport must be one of "
                 + Arrays.stream(values()).map(TransportMode::label).collect(Collectors.joining(", ")) + ", " + GRPC_H3
-                + ": " + word);
+                + ", but got " + word);
     }
 
     @Override

@@ -26,7 +26,7 @@ class Boot3HealthAutoConfiguration {
     HealthIndicator meshkitHealthIndicator(
             MeshKitClient client, MeshKitRegistration registration, MeshKitProperties properties) {
         RegistryHealth registry = new RegistryHealth(client, registration, properties.healthDeadline());
-        return new AbstractHealthIndicator("the registry does not answer") {
+        return new AbstractHealthIndicator("MeshKit registry health check failed") {
             @Override
             protected void doHealthCheck(Health.Builder health) {
                 // These details come first, so that they are shown even if check() throws.

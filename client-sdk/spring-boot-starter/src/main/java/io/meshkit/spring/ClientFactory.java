@@ -20,23 +20,17 @@ import org.jspecify.annotations.Nullable;
  * an optional client.yaml file. A missing or invalid property causes a {@link MeshKitSettingException}.
  */
 final class ClientFactory {
-    private static final String ADDRESS_HINT =
-            "Set meshkit.context to the client.yaml of a quorum (omnirelay quorum up writes one),"
-                    + " or meshkit.endpoints[0].node and .host, meshkit.ca, and meshkit.token-file or meshkit.certificate and"
-                    + " meshkit.key.";
+    
 
     private ClientFactory() {}
 
     static MeshKitClient create(MeshKitProperties properties, Stream<MeshKitClientCustomizer> customizers) {
         ClientContext context = merge(properties, load(properties.context()));
         if (context.endpoints().isEmpty()) {
-            throw new MeshKitSettingException("No property gives the address of the registry.", ADDRESS_HINT, null);
+            throw SettingErrors.missingAddress();
         }
         if ((context.certificate() == null) != (context.key() == null)) {
-            throw new MeshKitSettingException(
-                    "A client certificate and its key go together, and one is missing.",
-                    "Set both meshkit.certificate and meshkit.key.",
-                    null);
+            throw SettingErrors.incompleteKeyPair();
         }
         try {
             MeshKitClientBuilder builder = context.toBuilder();
@@ -50,26 +44,13 @@ final class ClientFactory {
             customizers.forEach(customizer -> customizer.customize(builder));
             return builder.build();
         } catch (RegistryException e) {
-            throw new MeshKitSettingException(
-                    "The registry client cannot be created: " + e.detail().getMessage() + describeTlsFiles(context),
-                    e.detail().getHint() + " The properties are those that begin with meshkit.",
-                    e);
+            throw SettingErrors.clientCreationFailed(context, e);
         } catch (IllegalArgumentException e) {
-            throw new MeshKitSettingException(
-                    "The registry client cannot be created: " + e.getMessage(),
-                    "Correct the property that begins with meshkit.",
-                    e);
+            throw SettingErrors.invalidClientSetting(e);
         }
     }
 
-    /** Lists the TLS files for an error message, because the underlying error may not name the file. */
-    private static String describeTlsFiles(ClientContext context) {
-        String files = Stream.of(context.ca(), context.certificate(), context.key())
-                .filter(Objects::nonNull)
-                .map(Path::toString)
-                .collect(Collectors.joining(", "));
-        return files.isEmpty() ? "" : ". It uses " + files;
-    }
+    
 
     private static ClientContext load(@Nullable Path file) {
         if (file == null || file.toString().isEmpty()) {
@@ -78,8 +59,7 @@ final class ClientFactory {
         try {
             return ClientContext.load(file);
         } catch (RegistryException e) {
-            throw new MeshKitSettingException(
-                    "meshkit.context: " + e.detail().getMessage(), e.detail().getHint(), e);
+            throw SettingErrors.invalidContext(e);
         }
     }
 
@@ -108,10 +88,7 @@ final class ClientFactory {
                 endpoints.add(
                         new Endpoint(endpoint.node(), endpoint.host(), endpoint.httpsPort(), endpoint.grpcPort()));
             } catch (IllegalArgumentException e) {
-                throw new MeshKitSettingException(
-                        "meshkit.endpoints[" + endpoints.size() + "]: " + e.getMessage(),
-                        "Set its node (the id), host, https-port and grpc-port.",
-                        e);
+                throw SettingErrors.invalidEndpoint(endpoints.size(), e);
             }
         }
         return endpoints;

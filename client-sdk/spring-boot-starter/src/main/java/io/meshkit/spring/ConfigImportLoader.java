@@ -44,10 +44,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
             try {
                 documentParts.addAll(imported.sections());
             } catch (Rejection e) {
-                throw new MeshKitSettingException(
-                        String.valueOf(e.getMessage()),
-                        "Store it as YAML, JSON or properties, or restore an earlier version with omnirelay mesh config rollback.",
-                        e);
+                throw SettingErrors.unreadableDocument(e);
             }
             sources.addAll(documentParts);
             if (resource.isForProfile(imported.document().getName())) {
@@ -122,19 +119,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                 log.warn("Config document " + name + " is not imported, because the credential may not read it");
                 return Optional.empty();
             }
-            String baseName = resource.documents.get(0);
-            String action = switch (e.code()) {
-                case NOT_FOUND -> "Create it with omnirelay mesh config put, or import optional:" + resource + ".";
-                case FORBIDDEN ->
-                    "Let the credential read the document and those of its profiles: omnirelay mesh access grant"
-                            + " with --config '" + baseName + "," + baseName + "-*'.";
-                default -> e.detail().getHint();
-            };
-            throw new MeshKitSettingException(
-                    "Config document " + name + " cannot be imported: "
-                            + e.detail().getMessage(),
-                    action,
-                    e);
+            throw SettingErrors.importFailed(resource, name, e);
         }
     }
 
@@ -160,11 +145,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
             }
         }
         if (!resource.optional) {
-            throw new MeshKitSettingException(
-                    problem + (directory == null ? "" : ". There is no complete copy in " + directory),
-                    "Check the quorum with omnirelay quorum status. To start during later outages, set"
-                            + " meshkit.config.cache-directory, or import optional:" + resource + ".",
-                    cause);
+            throw SettingErrors.registryUnreachable(resource, problem, cause);
         }
         log.warn(problem + "; starting without it");
         return resource.documents.stream()

@@ -51,11 +51,7 @@ final class ConfigImportResolver implements ConfigDataLocationResolver<ConfigImp
                 ? binder.bind("spring.application.name", String.class).orElse("")
                 : requestedName;
         if (!PeerDescription.ID.matcher(name).matches()) {
-            throw new MeshKitSettingException(
-                    "spring.config.import: " + location + " does not name a config document.",
-                    "Write meshkit:NAME, with a name of 1–128 of A–Z a–z 0–9 . _ -, and separate several imports with commas."
-                            + " Without a name, spring.application.name is used.",
-                    null);
+            throw SettingErrors.invalidImport(location);
         }
         List<String> documents = new ArrayList<>(List.of(name));
         profiles.getAccepted().stream()

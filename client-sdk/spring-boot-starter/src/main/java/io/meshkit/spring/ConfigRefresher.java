@@ -90,7 +90,7 @@ final class ConfigRefresher {
     private static void restoreSectionOrder(ConfigurableEnvironment candidate, ImportedDocument imported) {
         if (!ImportedDocument.findAllIn(candidate).contains(imported)) {
             throw new Rejection(
-                    "spring.config.import does not name " + imported.getName() + " any more. Restart the application");
+                    "spring.config.import no longer includes " + imported.getName() + ". Restart the application.");
         }
         MutablePropertySources sources = candidate.getPropertySources();
         for (PropertySource<?> section :

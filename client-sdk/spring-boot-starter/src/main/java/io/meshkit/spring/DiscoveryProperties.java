@@ -29,10 +29,7 @@ record DiscoveryProperties(
             @DefaultValue("5m") Duration leftTimeout) {
         Migration {
             if (refreshInterval.compareTo(Duration.ofMillis(100)) < 0) {
-                throw new MeshKitSettingException(
-                        "meshkit.discovery.migration.refresh-interval is " + refreshInterval,
-                        "Use 100ms or more.",
-                        null);
+                throw SettingErrors.refreshIntervalTooShort(refreshInterval);
             }
         }
     }

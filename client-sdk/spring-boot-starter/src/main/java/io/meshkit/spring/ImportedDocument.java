@@ -138,7 +138,7 @@ final class ImportedDocument {
                         getName() + "#" + sections.size(), ((MapPropertySource) parsed).getSource(), true));
             }
             if (sections.size() > SECTIONS_MAX) {
-                throw new IllegalArgumentException("it has more than " + SECTIONS_MAX + " documents. Split it.");
+                throw new IllegalArgumentException("it has more than " + SECTIONS_MAX + " documents separated by ---. Split it into several config documents.");
             }
             // Rejects ${...} placeholders that are nested too deeply or expand too far.
             PlaceholderLimits.check(sections);

@@ -173,12 +173,12 @@ public final class MeshKitRegistration implements SmartLifecycle {
                 reportedReason = reason;
             }
             if (reportFailing) {
-                LOG.warn("Recording why the application is not registered works again");
+                LOG.warn("Reported the application's down status to the registry after earlier failures");
             }
             reportFailing = false;
         } catch (RuntimeException | LinkageError e) {
             if (running && !reportFailing) {
-                LOG.warn("Failed to record why the application is not registered; will retry: {}", e.toString());
+                LOG.warn("Failed to report the application's down status to the registry; will retry: {}", e.toString());
             }
             reportFailing = running;
         } finally {

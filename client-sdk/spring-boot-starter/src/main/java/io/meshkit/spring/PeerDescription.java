@@ -49,26 +49,13 @@ final class PeerDescription {
         this.role = StringUtils.hasText(settings.role())
                 ? settings.role()
                 : environment.getProperty("spring.application.name", "");
-        check(
-                !role.isBlank(),
-                "Registration is enabled, but the application has no role to register under.",
-                "Set meshkit.registration.role or spring.application.name, or meshkit.registration.enabled to false.");
+        if (role.isBlank()) { throw SettingErrors.missingRole(); }
         String id = settings.id();
-        check(
-                id == null || ID.matcher(id).matches(),
-                "meshkit.registration.id is " + id,
-                "Use 1–128 of A–Z a–z 0–9 . _ -, beginning with a letter or digit.");
-        check(
-                settings.ttl().compareTo(TTL_MIN) >= 0 && settings.ttl().compareTo(TTL_MAX) <= 0,
-                "meshkit.registration.ttl is " + settings.ttl(),
-                "Use 1s to 1d.");
+        if (id != null && !ID.matcher(id).matches()) { throw SettingErrors.invalidPeerId(id); }
+        if (settings.ttl().compareTo(TTL_MIN) < 0 || settings.ttl().compareTo(TTL_MAX) > 0) { throw SettingErrors.ttlOutOfRange(settings.ttl()); }
     }
 
-    private static void check(boolean condition, String problem, String action) {
-        if (!condition) {
-            throw new MeshKitSettingException(problem, action, null);
-        }
-    }
+    
 
     /** Builds the record from the current state. The web server's port is known only once it listens. */
     Peer buildPeer() {
@@ -103,11 +90,7 @@ final class PeerDescription {
             return Optional.of(configured);
         }
         if (port == null) {
-            check(
-                    !StringUtils.hasText(configured),
-                    "meshkit.registration.address is " + configured
-                            + ", and no web server is running whose port could be added.",
-                    "Set it to host:port.");
+            if (configured != null && !configured.isBlank()) { throw SettingErrors.addressWithoutPort(configured); }
             return Optional.empty();
         }
         return Optional.of(hostAndPort(StringUtils.hasText(configured) ? configured : localAddress(), port));
@@ -144,10 +127,7 @@ final class PeerDescription {
                     .orElse(InetAddress.getLoopbackAddress())
                     .getHostAddress();
         } catch (PatternSyntaxException e) {
-            throw new MeshKitSettingException(
-                    "spring.cloud.inetutils has the invalid regular expression " + e.getPattern(),
-                    "Correct it. For example, docker.* matches all names that begin with docker.",
-                    e);
+            throw SettingErrors.invalidInterfacePattern(e);
         } catch (SocketException | UnknownHostException e) {
             return InetAddress.getLoopbackAddress().getHostAddress();
         }

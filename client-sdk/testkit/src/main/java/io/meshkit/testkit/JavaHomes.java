@@ -60,10 +60,7 @@ final class JavaHomes {
         }
         Path newest = newest(listInstalled(Path.of(System.getProperty("user.home"))));
         if (newest == null) {
-            throw new IOException("it needs a Java " + VERSION_MIN
-                    + " or newer in addition to the Java that runs the tests, "
-                    + System.getProperty("java.version") + ", and found none. Install one, for example from"
-                    + " https://adoptium.net, or name one: -D" + PROPERTY + "=/path/to/jdk-" + VERSION_MIN);
+            throw new IOException("the server needs Java " + VERSION_MIN + " or newer, but none was found (the tests can keep running on Java " + System.getProperty("java.version") + "). Install one, for example from https://adoptium.net, or specify its path: -D" + PROPERTY + "=/path/to/jdk-" + VERSION_MIN);
         }
         return newest;
     }

@@ -46,7 +46,7 @@ record ServerFiles(Path directory) {
             return unpackIfNeeded(cache);
         } catch (FileSystemException e) {
             throw new IOException(
-                    "its server cannot be unpacked in " + cache + ": " + e + ". Name another directory: -D" + PROPERTY
+                    "failed to unpack the server into " + cache + ": " + e + ". Specify another directory: -D" + PROPERTY
                             + "=DIRECTORY",
                     e);
         }
@@ -117,8 +117,8 @@ record ServerFiles(Path directory) {
     private static InputStream resource(String name) throws IOException {
         InputStream stream = ServerFiles.class.getResourceAsStream(name);
         if (stream == null) {
-            throw new IOException("the server is not in this module: it comes with its jar, not with its classes."
-                    + " In a checkout: mvn package");
+            throw new IOException("the bundled server is missing from the class path, because only the testkit's jar"
+                        + " contains it. In a source checkout, run: mvn package");
         }
         return stream;
     }

@@ -116,7 +116,7 @@ final class ServerProcess implements AutoCloseable {
             commands.write((command + "\n").getBytes(StandardCharsets.UTF_8));
             commands.flush();
         } catch (IOException e) {
-            throw failure("has ended", e);
+            throw failure("has exited", e);
         }
         await("ok");
     }
@@ -130,7 +130,7 @@ final class ServerProcess implements AutoCloseable {
             throw new IllegalStateException("interrupted while waiting for the test registry", e);
         }
         if (response == null) {
-            throw failure("has not answered for " + RESPONSE_TIMEOUT_SECONDS + " s", null);
+            throw failure("has not responded for " + RESPONSE_TIMEOUT_SECONDS + " s", null);
         }
         if (!response.equals(expected)) {
             // Put the end-of-output marker back, so that later callers do not wait for a response.

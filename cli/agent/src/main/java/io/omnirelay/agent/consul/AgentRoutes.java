@@ -85,7 +85,7 @@ final class AgentRoutes {
         ServiceDefinition definition;
         try {
             if (id.equals(Registration.HOST_ID)) {
-                throw ApiException.invalid("The id " + id + " is reserved.");
+                throw ConsulErrors.reservedServiceId(id);
             }
             definition = ServiceDefinition.parse(Fields.parse(request.body()));
             verify(definition, replacesChecks);
@@ -118,7 +118,7 @@ final class AgentRoutes {
         if (oldConsul == null) {
             return Reply.text(cause.reply().status(), reason);
         }
-        log.accept("passing a registration on to Consul alone: " + reason);
+        log.accept("forwarding a registration to Consul only, so the registry will not list it:  " + reason);
         return oldConsul.passOn(request, reason);
     }
 
@@ -141,7 +141,7 @@ final class AgentRoutes {
         String serviceId = fields.text("ServiceID", Registration.HOST_ID);
         String name = fields.text("Name");
         if (name.isEmpty()) {
-            throw ApiException.invalid("A check needs a Name.");
+            throw ConsulErrors.missingCheckName();
         }
         boolean replacesChecks = false;
         ServiceDefinition definition;
@@ -170,7 +170,7 @@ final class AgentRoutes {
     private Reply maintenance(Request request, String id) throws InterruptedException {
         String reason = request.value("reason").isEmpty() ? "No reason was given." : request.value("reason");
         if (request.value("enable").isEmpty() || reason.length() > REASON_CHARS_MAX) {
-            throw ApiException.invalid("Pass enable=true or enable=false, and a reason of at most 1024 characters.");
+            throw ConsulErrors.invalidMaintenanceRequest();
         }
         boolean isEnabled = request.flag("enable");
         return finish(

@@ -49,7 +49,7 @@ final class BlockingQueries {
             throws InterruptedException {
         String index = request.value("index");
         if (!index.matches("\\d{0,20}")) {
-            throw ApiException.invalid("The parameter index must be a whole number.");
+            throw ConsulErrors.invalidIndex();
         }
         Duration wait = GoDuration.parse("wait", request.value("wait"));
         Duration maxStale = GoDuration.parse("max_stale", request.value("max_stale"));
@@ -60,7 +60,7 @@ final class BlockingQueries {
         }
         Duration staleness = catalog.staleness();
         if (request.has("consistent") ? !staleness.isZero() : !maxStale.isZero() && staleness.compareTo(maxStale) > 0) {
-            throw new ApiException(500, "The agent has only a stale answer, which the request does not accept.");
+            throw ConsulErrors.tooStale(staleness);
         }
         rendering.acquire();
         try {
@@ -77,7 +77,7 @@ final class BlockingQueries {
     private <T> Indexed<T> awaitChange(Request request, Source<T> source, long index, Duration wait)
             throws InterruptedException {
         if (!open.tryAcquire()) {
-            throw new ApiException(429, "This agent has its limit of " + OPEN_MAX + " blocking queries. Retry later.");
+            throw ConsulErrors.tooManyBlockingQueries(OPEN_MAX);
         }
         try {
             long endNanos = System.nanoTime() + Math.min(wait.toNanos(), WAIT_MAX.toNanos());

@@ -69,13 +69,13 @@ final class Catalog {
 
     Indexed<List<Instance>> instances(String name) throws InterruptedException {
         if (name.length() > ServiceDefinition.NAME_CHARS_MAX) {
-            throw ApiException.invalid("The name of the service is too long.");
+            throw ConsulErrors.queriedNameTooLong(ServiceDefinition.NAME_CHARS_MAX);
         }
         boolean isLoaded = registry.awaitLoaded();
         ServiceView view = view(name);
         Indexed<List<Instance>> instances = read(view);
         if (instances.value().isEmpty() && registry.isIncomplete(name)) {
-            throw new ApiException(500, "The agent's cache has no room for this service. Its log has the cause.");
+            throw ConsulErrors.cacheFull(name);
         }
         requireKnown(instances.value().isEmpty(), isLoaded, view.lacksConsul());
         return instances;
@@ -95,10 +95,7 @@ final class Catalog {
                         .forEach(instances::add);
                 bytes += view.heapBytes();
                 if (bytes > VIEW_BYTES_MAX) {
-                    throw new ApiException(
-                            500,
-                            "The instances of all services exceed " + (VIEW_BYTES_MAX >> 20)
-                                    + " MiB. Request one service at a time.");
+                    throw ConsulErrors.catalogTooLarge(VIEW_BYTES_MAX);
                 }
             }
             Indexed<List<Instance>> answer = Indexed.after(all, instances);
@@ -203,10 +200,7 @@ final class Catalog {
 
     private static void requireKnown(boolean isEmpty, boolean isRegistryLoaded, boolean lacksConsul) {
         if (isEmpty && (!isRegistryLoaded || lacksConsul)) {
-            throw new ApiException(
-                    500,
-                    "The agent has no answer yet from " + (isRegistryLoaded ? "the old Consul agent" : "the registry")
-                            + ". Its log has the cause.");
+            throw ConsulErrors.catalogNotLoaded(isRegistryLoaded ? "the old Consul agent" : "the registry");
         }
     }
 }

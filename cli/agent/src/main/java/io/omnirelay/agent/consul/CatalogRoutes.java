@@ -141,7 +141,7 @@ final class CatalogRoutes {
 
     private Reply nodeChecks(Request request, String name) throws InterruptedException {
         if (settings.oldConsul() != null && instancesOn(name).value().isEmpty()) {
-            throw ApiException.unsupported("The checks of a host without instances are not listed.");
+            throw ConsulErrors.nodeWithoutInstances();
         }
         return checks(request, () -> instancesOn(name), _ -> true);
     }

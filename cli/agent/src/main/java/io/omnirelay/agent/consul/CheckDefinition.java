@@ -55,30 +55,27 @@ record CheckDefinition(
     static CheckDefinition parse(JsonElement json, String defaultId, String defaultName) {
         Fields fields = new Fields(json);
         if (Stream.of("Args", "ScriptArgs", "Script").anyMatch(fields::isSet)) {
-            throw ApiException.invalid("Script checks are refused over HTTP, because any caller could run commands."
-                    + " Put the service and its command check into the agent's file of services.");
+            throw ConsulErrors.scriptCheck();
         }
         Alias alias = new Alias(fields.text("AliasNode"), fields.text("AliasService"));
         boolean isAlias = fields.isSet("AliasNode") || fields.isSet("AliasService");
         String type =
                 TYPES.stream().filter(fields::isSet).findFirst().orElse("alias").toLowerCase(Locale.ROOT);
         if (isAlias != type.equals("alias")) {
-            throw ApiException.invalid(
-                    "A check needs either AliasService or one of the fields " + String.join(", ", TYPES)
-                            + ". The consul command leaves out the Args of a script check, which is not supported.");
+            throw ConsulErrors.missingCheckType(TYPES);
         }
         String id = fields.text("CheckID", fields.text("ID", defaultId));
         if (isReserved(id) || id.startsWith(maintenanceId(""))) {
-            throw ApiException.invalid("The check id " + id + " is reserved.");
+            throw ConsulErrors.reservedCheckId(id);
         }
         String status = requireStatus(fields.text("Status", Instance.CRITICAL));
         Duration ttl = fields.duration("TTL");
         Duration deregisterAfter = fields.duration("DeregisterCriticalServiceAfter");
         if (type.equals("ttl") && (ttl.isZero() || fields.isSet("Interval"))) {
-            throw ApiException.invalid("A TTL check needs a TTL above zero, and cannot have an Interval.");
+            throw ConsulErrors.invalidTtlCheck();
         }
         if (!ttl.isZero() && TYPES.stream().filter(fields::isSet).count() > 1) {
-            throw ApiException.invalid("A check with a TTL cannot also have a target to call.");
+            throw ConsulErrors.ttlCheckWithTarget();
         }
         int failuresBeforeCritical = fields.number("FailuresBeforeCritical");
         CheckDefinition definition = new CheckDefinition(
@@ -111,7 +108,7 @@ record CheckDefinition(
 
     static String requireStatus(String status) {
         if (!List.of(Instance.PASSING, Instance.WARNING, Instance.CRITICAL).contains(status)) {
-            throw ApiException.invalid("The Status of a check must be passing, warning or critical.");
+            throw ConsulErrors.invalidCheckStatus();
         }
         return status;
     }
@@ -137,7 +134,7 @@ record CheckDefinition(
         Duration interval = fields.duration("Interval");
         Duration timeout = fields.duration("Timeout");
         if (interval.isZero()) {
-            throw ApiException.invalid("A check of the type " + type + " needs an Interval.");
+            throw ConsulErrors.missingInterval(type);
         }
         try {
             ProbeSpec.Builder probe = ProbeSpec.newBuilder()
@@ -171,7 +168,7 @@ record CheckDefinition(
             return HealthChecks.withDefaults(List.of(spec), ProbeSpec.getDefaultInstance())
                     .getFirst();
         } catch (IllegalArgumentException e) {
-            throw ApiException.invalid("Invalid check: " + e.getMessage());
+            throw ConsulErrors.invalidCheck(e);
         }
     }
 

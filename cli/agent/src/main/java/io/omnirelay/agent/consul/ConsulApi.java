@@ -97,15 +97,7 @@ public final class ConsulApi implements AutoCloseable {
             if (api != null) {
                 api.close();
             }
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    e instanceof BindException
-                            ? "cannot serve the Consul API on " + settings + ": " + e.getMessage()
-                            : "cannot use the directory " + settings.directory() + ": " + FileErrors.reason(e),
-                    e instanceof BindException
-                            ? "If Consul has the port, move it to another one, as docs/guides/consul.md describes."
-                            : "Each agent needs a writable --consul-data directory and a --consul-node of its own.",
-                    e);
+            throw e instanceof BindException ? ConsulErrors.apiBindFailed(settings, e) : ConsulErrors.unusableDirectory(settings.directory(), e);
         }
     }
 
@@ -155,7 +147,7 @@ public final class ConsulApi implements AutoCloseable {
             return Reply.text(503, "The agent is stopping.");
         } catch (RuntimeException e) {
             log.accept("failed to answer " + request.method() + " " + request.path() + ": " + e);
-            return Reply.text(500, "The agent has failed. Its log has the cause.");
+            return Reply.text(500, "Internal error in the agent. See the agent's log for the cause.");
         }
     }
 
@@ -164,9 +156,8 @@ public final class ConsulApi implements AutoCloseable {
         Route route = routes.stream()
                 .filter(each -> each.matches(request))
                 .findFirst()
-                // Not 404, which clients of the key-value store take to mean that a key does not exist.
                 .orElseThrow(
-                        () -> ApiException.unsupported(501, PassedRequests.kindOf(request) + " is not supported."));
+                        () -> ConsulErrors.unsupportedEndpoint(request));
         if (oldConsul == null && route.method().equals("GET")) {
             registry.requireAccepted();
         }

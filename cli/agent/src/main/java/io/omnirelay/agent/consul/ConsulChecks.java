@@ -25,7 +25,8 @@ final class ConsulChecks {
             "",
             "",
             Instance.CRITICAL,
-            "The instance was removed from Consul alone. Deregister it here too, or register it again.",
+            "The instance was deregistered only in Consul."
+                        + " Deregister it from this agent too, or register it again.",
             false);
 
     /** Null if Consul has never had the instance. */
@@ -84,11 +85,12 @@ final class ConsulChecks {
             } else if (current && ours.hasExpired() && !consuls.status().equals(Instance.CRITICAL)) {
                 merged.put(consuls.id(), consuls);
                 gaps.add(
-                        subject + " gets its reports only in Consul. Let the application report to this agent's port.");
+                        subject + " receives its TTL updates only in Consul."
+                        + " Configure the application to send them to this agent's port.");
             } else if (current && !ours.isTtl() && !ours.status().equals(consuls.status())) {
                 merged.put(consuls.id(), consuls);
                 gaps.add(subject + " is " + consuls.status() + " in Consul, but " + ours.status()
-                        + " in the agent. /v1/agent/checks on its host has the agent's result.");
+                        + " in the agent. For the agent's result, see /v1/agent/checks on its host.");
             }
         }
         return new Instance(

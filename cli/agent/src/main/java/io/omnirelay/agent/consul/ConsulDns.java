@@ -69,11 +69,7 @@ final class ConsulDns implements AutoCloseable {
             listener = DnsListener.start(
                     address.getHostString(), address.getPort(), CONNECTIONS_MAX, workers, this::respond);
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "cannot serve Consul's DNS names: " + e.getMessage(),
-                    "If Consul has the port, restart it with -dns-port 18600.",
-                    e);
+            throw ConsulErrors.dnsBindFailed(e);
         }
     }
 
@@ -92,7 +88,7 @@ final class ConsulDns implements AutoCloseable {
                     }
                 } catch (IOException | RuntimeException e) {
                     consulAddress = null;
-                    log.accept("failed to pass a DNS query on to the old Consul agent: " + e.getMessage());
+                    log.accept("failed to forward a DNS query to the old Consul agent: " + e.getMessage());
                     query.getHeader().setFlag(Flags.QR);
                     query.getHeader().setRcode(Rcode.SERVFAIL);
                     return Optional.of(query.toWire());
@@ -105,7 +101,7 @@ final class ConsulDns implements AutoCloseable {
     private byte[] passOn(Message query, boolean isUdp, InetSocketAddress address, PassedRequests passed)
             throws IOException {
         if (!passing.tryAcquire()) {
-            throw new IOException(PASSED_QUERIES_MAX + " queries are already waiting for it");
+            throw new IOException("the limit of " + PASSED_QUERIES_MAX + " pending queries was reached");
         }
         Name name = query.getQuestion().getName();
         String kind = "DNS " + (zone.contains(name) ? name.canonicalize() : "names in other domains");

@@ -31,7 +31,7 @@ final class Fields {
 
     Fields(JsonElement element) {
         if (!(element instanceof JsonObject given)) {
-            throw ApiException.invalid("Expected a JSON object.");
+            throw ConsulErrors.notAnObject();
         }
         object = given;
         given.asMap().forEach((name, value) -> {
@@ -45,7 +45,7 @@ final class Fields {
         try {
             return JsonTrees.parse(text);
         } catch (JsonParseException e) {
-            throw ApiException.invalid("The body is not valid JSON: " + e.getMessage());
+            throw ConsulErrors.invalidJson(e);
         }
     }
 
@@ -57,7 +57,7 @@ final class Fields {
         readNames.add(normalize(name));
         JsonElement value = values.getOrDefault(normalize(name), empty);
         if (!hasType.test(value)) {
-            throw ApiException.invalid("The field " + name + " must be " + type + ".");
+            throw ConsulErrors.wrongFieldType(name, type);
         }
         return value;
     }
@@ -75,7 +75,7 @@ final class Fields {
     }
 
     int number(String name) {
-        return get(name, new JsonPrimitive(0), value -> value.toString().matches("\\d{1,9}"), "a whole number from 0")
+        return get(name, new JsonPrimitive(0), value -> value.toString().matches("\\d{1,9}"), "a non-negative integer")
                 .getAsInt();
     }
 
@@ -107,7 +107,7 @@ final class Fields {
 
     static List<String> texts(String name, Collection<JsonElement> elements) {
         if (!elements.stream().allMatch(Fields::isText)) {
-            throw ApiException.invalid("The values in " + name + " must be strings.");
+            throw ConsulErrors.valuesNotStrings(name);
         }
         return elements.stream().map(JsonElement::getAsString).toList();
     }
@@ -145,7 +145,7 @@ final class Fields {
     void allowOnly(String value, String... names) {
         for (String name : names) {
             if (!text(name, value).equals(value)) {
-                throw ApiException.unsupported("The field " + name + " can only be " + value + ".");
+                throw ConsulErrors.unsupportedFieldValue(name, value);
             }
         }
     }
@@ -154,7 +154,7 @@ final class Fields {
     void refuseOthers() {
         for (String name : object.keySet()) {
             if (!readNames.contains(normalize(name)) && isSet(name)) {
-                throw ApiException.unsupported("The field " + name + " is not supported.");
+                throw ConsulErrors.unsupportedField(name);
             }
         }
     }

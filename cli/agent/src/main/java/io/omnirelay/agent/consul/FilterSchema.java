@@ -34,7 +34,7 @@ enum FilterSchema {
         try {
             return step.get();
         } catch (IllegalArgumentException e) {
-            throw ApiException.unsupported("Cannot apply the filter: " + e.getMessage() + ".");
+            throw ConsulErrors.invalidFilter(e);
         }
     }
 

@@ -21,7 +21,7 @@ final class GoDuration {
         Matcher term = TERM.matcher(text);
         for (int start = 0; start < text.length(); start = term.end()) {
             if (text.length() > CHARS_MAX || !term.region(start, text.length()).lookingAt()) {
-                throw ApiException.invalid(field + " must be a duration with a unit, such as 10s or 1m30s.");
+                throw ConsulErrors.invalidDuration(field);
             }
             nanos += Double.parseDouble(term.group(1))
                     * switch (term.group(2)) {

@@ -1,4 +1,5 @@
 package io.omnirelay.agent.consul;
+import io.omnirelay.agent.supervise.CheckMessages;
 
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;
@@ -56,7 +57,7 @@ final class LocalCheck implements AutoCloseable {
 
     void record(ProbeResult result, Instant now) {
         // In Consul, an HTTP service that limits its callers has a warning, and stays in use.
-        boolean isBusy = result.getMessage().startsWith("status 429");
+        boolean isBusy = CheckMessages.isRateLimited(result);
         boolean isUp = result.getOk() || isBusy;
         successes = isUp ? successes + 1 : 0;
         failures = isUp ? 0 : failures + 1;

@@ -116,8 +116,9 @@ final class PeerCache {
             nextWarningNanos = System.nanoTime() + WARNING_INTERVAL_NANOS;
             log.accept("the cache has reached its limit of " + (bytesMax >> 20) + " MiB, so answers omit some peers of "
                     + eviction.cause()
-                    + ", which uses the most, and may ignore their routing rules; remove or shrink them, or"
-                    + " limit the agent's credential with --calls");
+                    + " (the largest user of the cache) and may ignore their routing rules; remove or"
+                        + " shrink those peers, or give the agent a credential for fewer services"
+                        + " (omnirelay mesh access grant --calls)");
         }
     }
 

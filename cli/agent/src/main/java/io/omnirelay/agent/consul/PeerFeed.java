@@ -56,7 +56,7 @@ final class PeerFeed implements WatchListener, AutoCloseable {
         }
         while (!syncedOrEnded.await(silenceMax.toMillis(), TimeUnit.MILLISECONDS)) {
             if (!hasProgressed.getAndSet(false)) {
-                throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "the watch of the peers did not start", "");
+                throw ConsulErrors.peerWatchTimedOut();
             }
         }
         if (failure != null) {

@@ -70,10 +70,7 @@ final class PeerPublisher implements AutoCloseable {
             send(client, dryRun(request(peer, null)));
         } catch (RegistryException e) {
             if (!e.code().retryable()) {
-                throw new ApiException(
-                        e.code() == ErrorCode.INVALID_REQUEST ? 400 : 403,
-                        "The registry refuses the service " + peer.getRole() + " from this agent: "
-                                + e.detail().getMessage());
+                throw ConsulErrors.registrationRejected(peer.getRole(), e);
             }
         }
     }

@@ -124,7 +124,7 @@ final class Readiness {
             }
         }
         if (!catalog.staleness().isZero()) {
-            throw new ApiException(500, "The registry or the old Consul agent does not answer. See the agent's log.");
+            throw ConsulErrors.sourceUnreachable();
         }
         return reasons;
     }
@@ -144,7 +144,9 @@ final class Readiness {
         }
         return consuls == null
                 ? List.of(
-                        "Consul's catalog does not list it. Compare the node names of its host's two agents, and their tokens.")
+                        "Consul's catalog does not list it."
+                        + " Check that the MeshKit and Consul agents on its host use the same node name,"
+                        + " and that their tokens are valid.")
                 : differences(
                         ours.withChecks(ours.checks().stream()
                                 .filter(check -> !check.id().startsWith(Listing.ROUTING))),
@@ -156,7 +158,7 @@ final class Readiness {
             return "Consul also lists it as " + service + ". Use one spelling of the name for all instances.";
         }
         if (!registry.mayDiscover(service)) {
-            return "This agent's credential may not discover " + service + ". Add it to --calls.";
+            return "This agent's credential may not discover " + service + ". Grant that with omnirelay mesh access grant --calls.";
         }
         if (!instance.hasCheck(Listing.NODE_CHECK.id())) {
             return "It was written directly to Consul's catalog. Register it with an agent, and remove that entry.";
@@ -166,7 +168,8 @@ final class Readiness {
                         && check.status().equals(Instance.CRITICAL))) {
             return "Its host has failed. Repair the host, or remove it with consul force-leave.";
         }
-        return "It is registered only in Consul. Register it with its host's agent, which logs why if it cannot take it.";
+        return "It is registered only in Consul. Register it with its host's MeshKit agent."
+                        + " If that fails, see the agent's log.";
     }
 
     private static List<String> withConsulAlone(
@@ -245,8 +248,9 @@ final class Readiness {
         if (details.isSet("HTTPSAddrs")
                 || details.isSet("Watches")
                 || details.texts("HTTPAddrs").stream().anyMatch(address -> address.startsWith("unix:"))) {
-            problems.add("Consul has watches, or listens on HTTPS or a Unix socket. Their users bypass this agent, so"
-                    + " point them at it, and remove those settings.");
+            problems.add("Consul has watches, or listens on HTTPS or a Unix socket."
+                        + " Clients that use these bypass this agent."
+                        + " Point them at this agent, and remove those settings from Consul.");
         }
         ConsulSettings.Dns dns = settings.dns();
         if (!details.isSet("DNSAddrs")) {
@@ -273,7 +277,7 @@ final class Readiness {
     private static void compare(List<String> problems, String option, Object ours, Object consuls) {
         if (!ours.equals(consuls)) {
             problems.add(
-                    option + " is " + ours + ", but Consul has " + consuls + ". Restart the agent with that value.");
+                    option + " is " + ours + ", but Consul has " + consuls + ". Restart the agent with Consul's value.");
         }
     }
 }

@@ -69,7 +69,7 @@ final class RegistrationFiles implements AutoCloseable {
                     : definition.checks().stream()
                             .filter(each -> each.id().equals(state.id()))
                             .findFirst()
-                            .orElseThrow(() -> ApiException.invalid("check " + state.id() + " has no definition"));
+                            .orElseThrow(() -> ConsulErrors.savedCheckUndefined(state.id()));
             checks.add(new LocalCheck(check, state, Instant.parse(new Fields(json).text("ReportedAt"))));
         }
         return new Saved(

@@ -137,17 +137,17 @@ final class Registrations implements AutoCloseable {
         for (CheckDefinition check : request.checks()) {
             CheckDefinition.Alias alias = check.alias();
             if (alias != null && !alias.node().isEmpty() && !alias.node().equalsIgnoreCase(node.name())) {
-                throw ApiException.unsupported("The field AliasNode can only name this host.");
+                throw ConsulErrors.aliasOfOtherNode(node.name());
             }
             checks.put(check.id(), check);
         }
         ServiceDefinition combined = new ServiceDefinition(request.service(), List.copyOf(checks.values()));
         if (checks.size() > CHECKS_MAX
                 || PeerRecords.ascii(combined.toJson().toString()).length() > DEFINITION_CHARS_MAX) {
-            throw ApiException.invalid("A service can have at most " + CHECKS_MAX + " checks, and 64 KiB of JSON.");
+            throw ConsulErrors.definitionTooLarge(CHECKS_MAX);
         }
         if (byId.size() > SERVICES_MAX && !byId.containsKey(id)) {
-            throw new ApiException(429, "This agent has its limit of " + SERVICES_MAX + " services. Deregister one.");
+            throw ConsulErrors.tooManyServices(SERVICES_MAX);
         }
         return combined;
     }
@@ -195,8 +195,7 @@ final class Registrations implements AutoCloseable {
     /** As in Consul, a check id belongs to the instance that has registered it last. */
     private void takeOver(String checkId, Registration next) {
         ownerOf(checkId).filter(owner -> owner != next).ifPresent(owner -> {
-            log.accept(owner.id() + ": has lost the check " + checkId + " to " + next.id()
-                    + "; give each check an id of its own");
+            log.accept(owner.id() + ": check " + checkId + " was removed, because " + next.id() + " registered a check with the same id; use a unique id for each check");
             owner.removeCheck(checkId);
             logFailure(owner, () -> commit(owner));
         });
@@ -231,7 +230,7 @@ final class Registrations implements AutoCloseable {
         return ownerOf(checkId).map(registration -> {
             LocalCheck check = Objects.requireNonNull(registration.checks().get(checkId));
             if (check.definition().ttl().isZero()) {
-                throw ApiException.invalid("The check " + checkId + " is not a TTL check.");
+                throw ConsulErrors.notTtlCheck(checkId);
             }
             registration.markWritten();
             check.report(status, output, Instant.now());
@@ -303,12 +302,13 @@ final class Registrations implements AutoCloseable {
             try {
                 files.delete(id);
             } catch (IOException e) {
-                log.accept(id + ": " + FileErrors.describe(e));
+                log.accept(id + ": failed to delete the saved registration: " + FileErrors.describe(e));
             }
         } else if (registration != host
                 && checks.stream().anyMatch(check -> check.isCriticalForTooLong(now))
                 && registration.effective().firstCritical().isPresent()) {
-            log.accept(id + ": a check has been critical for longer than DeregisterCriticalServiceAfter");
+            log.accept(id + ": deregistering, because a check has been critical for longer than"
+                        + " DeregisterCriticalServiceAfter");
             logFailure(registration, () -> deregister(id));
         } else if (registration.isDue(now)) {
             log.accept(id + ": "
@@ -362,7 +362,7 @@ final class Registrations implements AutoCloseable {
             Optional<List<Check>> inConsul = lastInConsul(definition.service().id());
             files.save(definition, checks, inConsul, isRemoved);
         } catch (IOException e) {
-            throw new ApiException(500, "The agent cannot save the registration: " + FileErrors.describe(e));
+            throw ConsulErrors.saveFailed(e);
         }
     }
 

@@ -109,10 +109,7 @@ final class RegistryCache implements AutoCloseable {
     void requireAccepted() {
         String reason = refusal;
         if (reason != null) {
-            throw new ApiException(
-                    403,
-                    "The registry refuses this agent's credential: " + reason
-                            + ". Grant a new one with omnirelay mesh access grant.");
+            throw ConsulErrors.credentialRejected(reason);
         }
     }
 
@@ -239,7 +236,7 @@ final class RegistryCache implements AutoCloseable {
         WhoAmIResponse caller =
                 client.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), patient);
         if (caller.getScopesCount() + caller.getRightsCount() == 0) {
-            throw RegistryException.of(ErrorCode.FORBIDDEN, "the credential has no rights", "");
+            throw ConsulErrors.noPermissions();
         }
         Set<String> roles = discoverableRoles(caller);
         if (!roles.isEmpty()) {
@@ -264,7 +261,7 @@ final class RegistryCache implements AutoCloseable {
         if (hasNewRights) {
             log.accept("the credential may discover "
                     + (roles.isEmpty()
-                            ? "no service; an administrator can grant that with --calls"
+                            ? "no service; an administrator can allow it with omnirelay mesh access grant --calls"
                             : roles.contains(ALL) ? "every service" : String.join(", ", roles)));
         } else if (!reachable) {
             log.accept("the registry is reachable again");

@@ -19,26 +19,26 @@ final class RequestGuard {
         // A browser sends "none" only for an address that its user has typed.
         if (request.headers().containsKey("origin")
                 || !List.of("", "none").contains(request.header("sec-fetch-site"))) {
-            throw new ApiException(403, "Web pages cannot use this API.");
+            throw ConsulErrors.browserRequest();
         }
         if (!settings.token().isEmpty()) {
             if (!MessageDigest.isEqual(
                     token(request).getBytes(StandardCharsets.UTF_8),
                     settings.token().getBytes(StandardCharsets.UTF_8))) {
-                throw new ApiException(403, "Permission denied. Send the agent's token in the header X-Consul-Token.");
+                throw ConsulErrors.wrongToken();
             }
         } else if (request.headers().containsKey("host")
                 && !LOCAL_HOST.matcher(request.header("host")).matches()) {
             // A web page can make its own host name resolve to the loopback address (DNS rebinding).
             // Browsers always send the header, unlike some clients of HTTP/1.0.
-            throw new ApiException(403, "An agent without a token must be called as localhost or by its IP address.");
+            throw ConsulErrors.hostNameNotAllowed();
         }
         for (String datacenter : request.values("dc")) {
             // The endpoints of the agent itself ignore the datacenter.
             if (!request.path().startsWith("/v1/agent/")
                     && !datacenter.isEmpty()
                     && !datacenter.equalsIgnoreCase(settings.datacenter())) {
-                throw ApiException.unsupported("This agent serves only the datacenter " + settings.datacenter() + ".");
+                throw ConsulErrors.otherDatacenter(settings.datacenter());
             }
         }
         boolean isDefault = Stream.of(
@@ -48,7 +48,7 @@ final class RequestGuard {
                         request.header("x-consul-partition"))
                 .allMatch(name -> name.isEmpty() || name.equals("default"));
         if (!isDefault) {
-            throw ApiException.unsupported("Consul's namespaces and partitions are not supported.");
+            throw ConsulErrors.namespacesUnsupported();
         }
     }
 

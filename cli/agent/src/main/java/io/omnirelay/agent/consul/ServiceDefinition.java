@@ -29,9 +29,7 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
                 .filter(check -> !Fields.isEmpty(check))
                 .toList();
         // Even an empty object asks for a sidecar.
-        require(
-                !new Fields(fields.object("Connect")).has("SidecarService"),
-                "The sidecars of Connect are not supported.");
+        if (new Fields(fields.object("Connect")).has("SidecarService")) { throw ConsulErrors.sidecarUnsupported(); }
         fields.allowOnly("default", "Namespace", "Partition");
         fields.ignore("Token");
         fields.refuseOthers();
@@ -44,28 +42,22 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
     }
 
     private static void validate(Service service) {
-        require(!service.name().isBlank(), "The service needs a Name.");
-        require(
-                service.name().length() <= NAME_CHARS_MAX && service.id().length() <= NAME_CHARS_MAX,
-                "The Name and the ID can have at most " + NAME_CHARS_MAX + " characters.");
-        require(service.port() <= UINT16_MAX, "The Port must be from 0 to 65535.");
-        require(
-                !List.of("0.0.0.0", "::", "[::]").contains(service.address()),
-                "The Address cannot be a wildcard. Omit it to use the address of this host.");
+        if (service.name().isBlank()) { throw ConsulErrors.missingServiceName(); }
+        if (service.name().length() > NAME_CHARS_MAX || service.id().length() > NAME_CHARS_MAX) { throw ConsulErrors.nameOrIdTooLong(NAME_CHARS_MAX); }
+        if (service.port() > UINT16_MAX) { throw ConsulErrors.invalidPort(); }
+        if (List.of("0.0.0.0", "::", "[::]").contains(service.address())) { throw ConsulErrors.wildcardAddress(); }
         for (String field : List.of("Kind", "Proxy", "Connect", "Ports")) {
-            require(!service.extras().has(field), "The field " + field + " is not supported.");
+            if (service.extras().has(field)) { throw ConsulErrors.unsupportedServiceField(field); }
         }
         Weights weights = service.weights();
-        require(
-                weights.passing() >= 1 && Math.max(weights.passing(), weights.warning()) <= UINT16_MAX,
-                "In Weights, Passing must be from 1 to 65535, and Warning from 0 to 65535.");
-        require(service.meta().size() <= META_MAX, "Meta can have at most " + META_MAX + " entries.");
+        if (weights.passing() < 1 || Math.max(weights.passing(), weights.warning()) > UINT16_MAX) { throw ConsulErrors.invalidWeights(); }
+        if (service.meta().size() > META_MAX) { throw ConsulErrors.tooManyMetaEntries(META_MAX); }
         service.meta().forEach((key, value) -> {
-            require(key.matches("[\\w-]{1,128}"), "A key in Meta must be 1 to 128 letters, digits, - and _.");
-            require(value.length() <= META_VALUE_CHARS_MAX, "A value in Meta can have at most 512 characters.");
+            if (!key.matches("[\\w-]{1,128}")) { throw ConsulErrors.invalidMetaKey(); }
+            if (value.length() > META_VALUE_CHARS_MAX) { throw ConsulErrors.metaValueTooLong(META_VALUE_CHARS_MAX); }
         });
         for (JsonElement tagged : service.taggedAddresses().asMap().values()) {
-            require(isAddress(new Fields(tagged)), "Each of the TaggedAddresses needs an Address and a valid Port.");
+            if (!isAddress(new Fields(tagged))) { throw ConsulErrors.invalidTaggedAddress(); }
         }
     }
 
@@ -83,11 +75,7 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
         }
     }
 
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw ApiException.invalid(message);
-        }
-    }
+    
 
     /** Returns the definition in the form that {@link #parse} and Consul accept, with the id and name of each check. */
     JsonObject toJson() {

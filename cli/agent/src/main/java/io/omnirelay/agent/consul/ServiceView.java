@@ -94,8 +94,7 @@ final class ServiceView {
     /** Returns both sources of the last read, or fails if Consul has not answered it. */
     synchronized Sources sources() {
         if (oldConsul != null && !isConsulCurrent) {
-            throw new ApiException(
-                    500, "The old Consul agent does not list the service " + name + ". Check its state and its token.");
+            throw ConsulErrors.oldConsulReadFailed(name);
         }
         return new Sources(byKey(fromRegistry), byKey(consulInstances()), listing.hasRecord());
     }

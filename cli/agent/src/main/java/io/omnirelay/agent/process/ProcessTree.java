@@ -80,10 +80,7 @@ public final class ProcessTree implements AutoCloseable {
 
     private static ResolvedCommand resolveIfTrackable(List<String> command) {
         if (!ProcessTable.procMatchesPidNamespace()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "cannot track the command's processes, because /proc does not belong to this PID namespace",
-                    "Mount /proc in the namespace, for example with unshare --mount-proc.");
+            throw ProcessErrors.foreignProcMount();
         }
         return ResolvedCommand.resolve(command);
     }
@@ -104,7 +101,7 @@ public final class ProcessTree implements AutoCloseable {
                 TRACKER.add(tree, launch.mode() != Mode.CHECK);
                 return tree;
             } catch (IOException e) {
-                throw cannotRun(launch.command(), e);
+                throw ProcessErrors.startFailed(launch.command(), e);
             }
         }
     }
@@ -158,17 +155,11 @@ public final class ProcessTree implements AutoCloseable {
             }
             return child.exit().join();
         } catch (IOException e) {
-            throw cannotRun(command, e);
+            throw ProcessErrors.startFailed(command, e);
         }
     }
 
-    private static RegistryException cannotRun(List<String> command, IOException cause) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "cannot run '" + command.getFirst() + "': " + cause.getMessage(),
-                "Check that it runs on its own. For a script, check the interpreter in its first line.",
-                cause);
-    }
+    
 
     /** Runs the task when the root process has exited. The task must not block. */
     public void onExit(Runnable task) {

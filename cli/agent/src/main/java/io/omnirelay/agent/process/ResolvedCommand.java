@@ -32,10 +32,7 @@ record ResolvedCommand(String program, List<String> arguments) {
      */
     static ResolvedCommand resolve(List<String> command) {
         if (!Libc.LINUX && !Libc.MAC) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "cannot run commands on " + System.getProperty("os.name"),
-                    "Use Linux or macOS.");
+            throw ProcessErrors.unsupportedSystem();
         }
         List<String> arguments = originalBytes(command);
         String name = arguments.getFirst();
@@ -43,11 +40,7 @@ record ResolvedCommand(String program, List<String> arguments) {
                 .stream()
                         .filter(ResolvedCommand::isExecutableFile)
                         .findFirst()
-                        .orElseThrow(() -> RegistryException.of(
-                                ErrorCode.INVALID_REQUEST,
-                                "cannot run '" + command.getFirst() + "': there is no such executable file",
-                                "Specify a program on the PATH, or its path. For a shell command, use: -- sh -c"
-                                        + " 'COMMAND'"));
+                        .orElseThrow(() -> ProcessErrors.programNotFound(command.getFirst()));
         return new ResolvedCommand(program, arguments);
     }
 
@@ -110,11 +103,7 @@ record ResolvedCommand(String program, List<String> arguments) {
             String line = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1);
             return new ArrayList<>(Arrays.asList(line.split("\0", -1)));
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "an argument of the command is not UTF-8, and cannot be passed on unchanged on this system",
-                    "Put the command into a script, and run the script.",
-                    e);
+            throw ProcessErrors.argumentNotUtf8(e);
         }
     }
 }

@@ -59,7 +59,7 @@ record CheckUrl(String scheme, String userInfo, String host, int port, String pa
     /** Returns the error for an invalid check, with the credentials and the query masked. */
     static IllegalArgumentException invalidCheckError(String text) {
         String maskedText = text.replaceFirst("(?s)^(\\w+:/+)?.*@", "$1***@").replaceFirst("(?s)\\?.*", "?***");
-        return new IllegalArgumentException("cannot check '" + maskedText + "'; a check is " + HealthChecks.FORMS
+        return new IllegalArgumentException("invalid health check '" + maskedText + "'; expected " + HealthChecks.FORMS
                 + (text.contains("@") ? ". In a password, write / as %2F, ? as %3F and # as %23" : ""));
     }
 

@@ -40,7 +40,7 @@ final class CommandCheck implements Probe {
             }
             String text = output.text();
             int exitCode = tree.exitCode();
-            return Outcome.of(exitCode == 0, "exit code " + exitCode + (text.isEmpty() ? "" : ": " + text));
+            return Outcome.of(exitCode == 0, CheckMessages.of("exit code " + exitCode, text));
         }
     }
 

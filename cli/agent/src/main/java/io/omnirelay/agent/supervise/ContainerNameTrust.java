@@ -37,7 +37,7 @@ final class ContainerNameTrust extends X509ExtendedTrustManager {
                         .filter(name -> DNS_NAME.equals(name.getFirst()))
                         .map(name -> String.valueOf(name.get(1)))
                         .noneMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard))) {
-            throw new CertificateException("the certificate is not for the host name " + host);
+            throw new CertificateException("the certificate is not valid for the host name " + host);
         }
     }
 
@@ -55,7 +55,7 @@ final class ContainerNameTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("a check accepts no connections");
+        throw new CertificateException("health checks do not verify client certificates");
     }
 
     @Override

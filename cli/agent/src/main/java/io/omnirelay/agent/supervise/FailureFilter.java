@@ -18,7 +18,7 @@ final class FailureFilter {
     static final Duration DEBOUNCE_PERIOD = Duration.ofSeconds(3);
 
     private final long downSinceNanos;
-    private final Streak causeStreak = new Streak(result -> result.getMessage().split(": ", 2)[0]);
+    private final Streak causeStreak = new Streak(CheckMessages::cause);
     private final Streak messageStreak = new Streak(ProbeResult::getMessage);
     private @Nullable ProbeResult storedFailure;
 

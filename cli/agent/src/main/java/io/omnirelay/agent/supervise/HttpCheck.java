@@ -127,6 +127,6 @@ final class HttpCheck implements Probe {
         // Hides the request's secrets, which an error page may repeat.
         String output = ok ? "" : headers.redact(response.body()).strip().replaceAll("\\s+", " ");
         String note = !ok && !followsRedirects && status / 100 == 3 ? " (redirects are not followed)" : "";
-        return Outcome.of(ok, "status " + status + note + (output.isEmpty() ? "" : ": " + output));
+        return Outcome.of(ok, CheckMessages.of(CheckMessages.httpStatus(status) + note, output));
     }
 }

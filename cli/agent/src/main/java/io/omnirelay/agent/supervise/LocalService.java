@@ -38,7 +38,7 @@ public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks)
             throw new IllegalArgumentException("the service needs an endpoint or an id");
         }
         if (leaseTtl.compareTo(Duration.ofSeconds(1)) < 0 || leaseTtl.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException("the lease's TTL must be 1s to 24h");
+            throw new IllegalArgumentException("the lease TTL must be from 1s to 24h");
         }
         String id = peer.getId().isEmpty()
                 ? (peer.getRole() + "-" + peer.getEndpoints(0).getAddress()).replaceAll("[^A-Za-z0-9]+", "-")
@@ -86,10 +86,7 @@ public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks)
                     return;
                 }
                 if (e.code() != ErrorCode.ALREADY_EXISTS) {
-                    throw new RegistryException(e.detail().toBuilder()
-                            .setMessage("cannot register " + service.id() + ": "
-                                    + e.detail().getMessage())
-                            .build());
+                    throw RunErrors.registrationRejected(service.id(), e);
                 }
             }
         }

@@ -124,29 +124,22 @@ public final class LockRun implements WrappedRun {
                             reason -> {}));
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.PRECONDITION_FAILED && Duration.ZERO.equals(acquireTimeout)) {
-                throw lockHeldError(e.detail().getMessage());
+                throw RunErrors.lockHeld(scope, e.detail().getMessage());
             }
             if (e.code() == ErrorCode.FORBIDDEN) {
-                throw withHint(
-                        e,
-                        "An administrator can allow this lock: omnirelay mesh access grant NAME --lock " + scope
-                                + " --context-out DIR");
+                throw RunErrors.lockForbidden(scope, e);
             }
             if (!e.code().retryable()) {
                 throw e;
             }
             if (isFirstAttempt || hasTimedOut()) {
-                throw withHint(e, "The command was not run. Check the quorum with omnirelay doctor.");
+                throw RunErrors.registryUnavailable(e);
             }
             return null;
         }
     }
 
-    /** Also drops the advice to repeat the same request id: an unanswered campaign expires with its lease. */
-    private static RegistryException withHint(RegistryException error, String hint) {
-        return new RegistryException(
-                error.detail().toBuilder().setHint(hint).clearApplied().build());
-    }
+    
 
     /** Returns the campaign's handle, or null if a signal has arrived and the registry does not answer soon. */
     private @Nullable LeadershipHandle awaitUnlessStopped(Future<LeadershipHandle> campaign)
@@ -177,7 +170,7 @@ public final class LockRun implements WrappedRun {
                 return true;
             }
             if (!handle.elected().isDone() && hasTimedOut()) {
-                throw lockHeldError("another process still holds lock " + scope);
+                throw RunErrors.lockWaitTimedOut(scope);
             }
             pause(POLL_MS);
         }
@@ -188,12 +181,7 @@ public final class LockRun implements WrappedRun {
         return acquireTimeout != null && System.nanoTime() - startNanos >= acquireTimeout.toNanos();
     }
 
-    private RegistryException lockHeldError(String message) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                message,
-                "The command was not run. To see the holder: omnirelay mesh leaders status " + scope);
-    }
+    
 
     /** Sleeps until the time is up or a signal arrives. Before the command runs, SIGHUP and SIGQUIT also mean stop. */
     private void pause(long millis) throws InterruptedException {
@@ -223,11 +211,7 @@ public final class LockRun implements WrappedRun {
             }
             int exitCode = tree.killAndAwait(log);
             if (isLockLost) {
-                throw RegistryException.of(
-                        ErrorCode.LEASE_EXPIRED,
-                        "the command was stopped, because the lease of lock " + scope
-                                + " was revoked or could not be renewed",
-                        "Check the quorum with omnirelay doctor. A longer --ttl outlasts longer outages.");
+                throw RunErrors.lockLost(scope);
             }
             interrupted = tree.wasInterrupted();
             return exitCode;

@@ -102,7 +102,7 @@ final class PeerPresence {
             if (e.code().retryable() && System.nanoTime() - deregisterDeadlineNanos < 0) {
                 return false;
             }
-            log.accept("failed to leave, so the lease will expire instead: "
+            log.accept("failed to deregister, so the service stays listed until its lease expires:  "
                     + e.detail().getMessage());
         }
         closedAttempt = null;
@@ -185,7 +185,7 @@ final class PeerPresence {
             lastFailure = null;
             boolean active = record.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE;
             report("registered as " + record.getRole() + " with lease " + leaseId
-                    + (active ? "" : "; it gets no calls while it is " + Names.format(record.getAdminState())));
+                    + (active ? "" : "; it receives no traffic while it is " + Names.format(record.getAdminState())));
         }
 
         @Override
@@ -195,7 +195,7 @@ final class PeerPresence {
 
         @Override
         public void replaced(Peer replacement) {
-            report("another process has registered with this id; waiting until it leaves");
+            report("another process has registered with this id; waiting until it deregisters");
         }
 
         @Override

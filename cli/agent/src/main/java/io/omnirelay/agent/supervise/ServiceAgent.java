@@ -102,7 +102,7 @@ public final class ServiceAgent implements AutoCloseable {
         } catch (RegistryException e) {
             String problem = e.detail().getMessage();
             if (!problem.equals(lastProblem)) {
-                log.accept("failed to reload the file, so the services are unchanged: " + problem);
+                log.accept("failed to reload the services file, so the services are unchanged: " + problem);
             }
             lastProblem = problem;
         }

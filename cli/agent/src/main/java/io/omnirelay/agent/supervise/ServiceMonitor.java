@@ -110,7 +110,7 @@ final class ServiceMonitor implements AutoCloseable {
             // close() was called.
         } catch (RuntimeException e) {
             if (!thread.isInterrupted()) {
-                log.accept("monitoring has stopped: " + e);
+                log.accept("health monitoring has stopped after an unexpected error:  " + e);
             }
         } finally {
             deregistrationTime.complete(presence.deregisteredAtNanos());
@@ -122,7 +122,8 @@ final class ServiceMonitor implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + DEREGISTER_TIMEOUT.toNanos();
         while (!presence.withdraw(downReason)) {
             if (System.nanoTime() - deadlineNanos >= 0) {
-                log.accept("failed to leave, because the registry is unavailable; the lease will expire instead");
+                log.accept("failed to deregister, because the registry is unavailable; the service stays"
+                        + " listed until its lease expires");
                 return;
             }
             Thread.sleep(RETRY_MS);

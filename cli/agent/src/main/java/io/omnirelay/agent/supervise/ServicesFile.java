@@ -114,7 +114,7 @@ final class ServicesFile {
             if (node instanceof MappingNode mapping) {
                 return parseCheck(mapping, path);
             }
-            errors.add(node, path, "must be a text or a mapping of fields");
+            errors.add(node, path, "must be a string or a mapping of fields");
         } catch (IllegalArgumentException e) {
             errors.add(node, path, String.valueOf(e.getMessage()));
         }
@@ -135,7 +135,7 @@ final class ServicesFile {
                     headers.add(key(header) + ": " + text(header.getValueNode()).strip());
                 }
             } else {
-                errors.add(field.getValueNode(), path + ".headers", "must map names to texts, as in {Host: shop}");
+                errors.add(field.getValueNode(), path + ".headers", "must map header names to strings, as in {Host: shop}");
             }
         }
         ProbeSpec.Builder check = ProbeSpec.newBuilder();

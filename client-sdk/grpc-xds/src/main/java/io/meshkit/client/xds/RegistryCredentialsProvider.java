@@ -90,7 +90,7 @@ public final class RegistryCredentialsProvider extends XdsCredentialsProvider {
                         applier.apply(headers);
                     } catch (IOException e) {
                         applier.fail(Status.UNAUTHENTICATED
-                                .withDescription("cannot read " + token)
+                                .withDescription("cannot read the token file " + token)
                                 .withCause(e));
                     }
                 });

@@ -63,23 +63,23 @@ public final class MicrometerObserver implements ClientObserver {
         this.registry = registry;
         this.tags = Tags.of(tags);
         Gauge.builder(METER_PREFIX + "watches", watches, AtomicInteger::get)
-                .description("Watches that are open")
+                .description("Number of open watches of the MeshKit client")
                 .tags(this.tags)
                 .strongReference(true)
                 .register(registry);
         Gauge.builder(METER_PREFIX + "leases", leases, Set::size)
-                .description("Leases that are kept alive")
+                .description("Number of leases that the MeshKit client keeps alive")
                 .tags(this.tags)
                 .strongReference(true)
                 .register(registry);
         Gauge.builder(METER_PREFIX + "shards", shards, AtomicInteger::get)
-                .description("Shards that this process owns")
+                .description("Number of MeshKit shards that this process owns")
                 .tags(this.tags)
                 .strongReference(true)
                 .register(registry);
-        this.shardsLost = counter("shards.lost", "Shards that were lost with their lease", Tags.empty());
+        this.shardsLost = counter("shards.lost", "Number of shards that this process lost because its worker lease ended", Tags.empty());
         this.leasesLost = counter(
-                "leases.lost", "Leases that expired, or may have expired, while they were kept alive", Tags.empty());
+                "leases.lost", "Number of leases that expired, or may have expired, despite the MeshKit client's keep-alives", Tags.empty());
     }
 
     private Counter counter(String name, String description, Tags extraTags) {
@@ -97,7 +97,7 @@ public final class MicrometerObserver implements ClientObserver {
                             () -> tasks.get().stream()
                                     .filter(task -> task.state() == state)
                                     .count())
-                    .description("Background tasks in each state")
+                    .description("Number of the MeshKit client's background tasks, by state")
                     .tags(tags.and("state", state.name().toLowerCase(Locale.ROOT)))
                     .register(registry);
         }
@@ -116,7 +116,7 @@ public final class MicrometerObserver implements ClientObserver {
     @Override
     public void watchConnected(String method, boolean isReconnect) {
         if (isReconnect) {
-            counter("watch.reconnects", "Reconnections of watches", Tags.of("method", method))
+            counter("watch.reconnects", "Number of times that a watch of the MeshKit client reconnected", Tags.of("method", method))
                     .increment();
         }
     }
@@ -156,7 +156,7 @@ public final class MicrometerObserver implements ClientObserver {
     public void downgraded(DowngradeEvent event) {
         counter(
                         "downgrades",
-                        "Downgrades from the preferred transport to a fallback",
+                        "Number of times that the MeshKit client fell back from its preferred transport",
                         Tags.of("reason", event.reason().label()))
                 .increment();
     }
@@ -180,7 +180,7 @@ public final class MicrometerObserver implements ClientObserver {
             stop(outcome, report.info().negotiated().transport().label());
             int retries = report.info().attempts() - 1;
             if (retries > 0) {
-                counter("retries", "Attempts of calls after the first attempt", Tags.of("method", method))
+                counter("retries", "Number of retries of calls to the MeshKit registry", Tags.of("method", method))
                         .increment(retries);
             }
         }
@@ -192,7 +192,7 @@ public final class MicrometerObserver implements ClientObserver {
 
         private void stop(String outcome, String transport) {
             sample.stop(Timer.builder(METER_PREFIX + "calls")
-                    .description("Duration of calls, including all their attempts")
+                    .description("Duration of calls to the MeshKit registry, including retries")
                     .tags(tags.and("method", method, "outcome", outcome, "transport", transport))
                     .register(registry));
         }

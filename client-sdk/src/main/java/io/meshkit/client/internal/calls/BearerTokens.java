@@ -1,4 +1,5 @@
 package io.meshkit.client.internal.calls;
+import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.grpc.Metadata;
 import io.meshkit.api.RegistryException;
@@ -134,7 +135,7 @@ public final class BearerTokens {
             if (failure == null) {
                 result.complete(text);
             } else {
-                result.completeExceptionally(Problems.thrownBy("the token supplier", failure));
+                result.completeExceptionally(TaskErrors.thrownBy("the token supplier", failure));
             }
         });
     }
@@ -168,7 +169,7 @@ public final class BearerTokens {
     }
 
     private static RegistryException closedError() {
-        return new RegistryException(Failures.closedBeforeStart().detail());
+        return new RegistryException(CallErrors.closedBeforeStart().detail());
     }
 
     /** Fails the attempts that are waiting for the supplier. */

@@ -128,11 +128,11 @@ public final class CallTask<Q extends Message, R extends Message>
         }
         ticket.started.thenAccept(started -> {
             if (context.isClosed()) {
-                giveUp(Failures.closedBeforeStart(), null);
+                giveUp(CallErrors.closedBeforeStart(), null);
             } else if (started && deadlineNanos - context.nanoTime() > 0) {
                 attempt();
             } else {
-                giveUp(Failures.notStarted(window.size), null);
+                giveUp(CallErrors.notStarted(window.size), null);
             }
         });
         if (!context.schedule(ticket::expire, deadlineNanos - context.nanoTime())) {
@@ -227,7 +227,7 @@ public final class CallTask<Q extends Message, R extends Message>
     /** Fails an attempt that is still waiting at the deadline, because setting up a transport can take seconds. */
     private void expireUnsent(CallAttempt<R> attempt) {
         if (attempt.withdraw() && attempt.claimOutcome()) {
-            giveUp(Failures.connectTimeout(attempt.node()), lastInfo);
+            giveUp(CallErrors.connectTimeout(attempt.node()), lastInfo);
         }
     }
 
@@ -243,7 +243,7 @@ public final class CallTask<Q extends Message, R extends Message>
         if (isOver() || remainingNanos <= 0) {
             attempt.cancel();
             if (attempt.claimOutcome()) {
-                giveUp(Failures.connectTimeout(attempt.node()), info(attempt));
+                giveUp(CallErrors.connectTimeout(attempt.node()), info(attempt));
             }
             return;
         }
@@ -394,19 +394,11 @@ public final class CallTask<Q extends Message, R extends Message>
         if (failure == null || failure.detail().hasPrimary()) {
             failure = unreachable.unreachableCause();
         }
-        giveUp(failure == null ? Failures.connectTimeout(unreachable) : failure, lastInfo);
+        giveUp(failure == null ? CallErrors.connectTimeout(unreachable) : failure, lastInfo);
     }
 
     private RegistryException unknownNode() {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "no endpoint is known for node " + settings.node(),
-                "Known nodes: "
-                        + String.join(
-                                ", ",
-                                regionRoute.router().nodes().stream()
-                                        .map(NodeChannel::node)
-                                        .toList()));
+        return CallErrors.unknownNode(settings.node(), regionRoute.router().nodes().stream().map(NodeChannel::node).toList());
     }
 
     @Override

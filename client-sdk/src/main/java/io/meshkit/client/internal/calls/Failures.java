@@ -23,8 +23,8 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the gRPC status of a failed attempt into a {@link Failure} with an {@link ErrorDetail}, and creates the
- * failures that originate in the client. It distinguishes requests that were never sent from those that may have
+ * Converts the gRPC status of a failed attempt into a {@link Failure} with an {@link ErrorDetail}.
+ * It distinguishes requests that were never sent from those that may have
  * reached a node, which determines whether a retry is safe.
  */
 public final class Failures {
@@ -67,37 +67,19 @@ public final class Failures {
         Throwable cause = status.getCause();
         // The kernel still accepts connections for a node that hangs, so their handshakes time out.
         if (cause != null && TlsFailures.refusal(cause) == Refusal.TIMEOUT) {
-            return new Failure(connectError(node, status), false, false);
+            return new Failure(CallErrors.connectFailed(node, status), false, false);
         }
         // Any other failed TLS handshake is a certificate problem, unless it failed only because the server does not
         // offer HTTP/3 (ALPN).
         Throwable http3Cause = findCause(cause, Http3ConnectException.class);
         if (findCause(cause, SSLHandshakeException.class) != null
                 && !(http3Cause instanceof Http3ConnectException http3Error && http3Error.kind() == Kind.ALPN)) {
-            return new Failure(tlsError(node, cause), false, false);
+            return new Failure(CallErrors.tlsFailed(node, cause), false, false);
         }
         if (neverSent(status)) {
-            return new Failure(connectError(node, status), false, false);
+            return new Failure(CallErrors.connectFailed(node, status), false, false);
         }
-        ErrorCode code = Errors.codeOf(status);
-        // gRPC describes a timeout with the internal state of its channel.
-        String description = status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                ? "no answer in time"
-                : Objects.requireNonNullElse(
-                        status.getDescription(), status.getCode().name());
-        String hint = switch (code) {
-            case DEADLINE_EXCEEDED -> "Allow more time, or look at the quorum's status.";
-            case LIMIT_EXCEEDED -> "Send less at once.";
-            default ->
-                status.getCode() == Status.Code.UNIMPLEMENTED
-                        ? "The node probably runs a version that does not have this call; upgrade it."
-                        : "Look at the node's log and at the quorum's status.";
-        };
-        return new Failure(
-                RegistryException.detail(code, "node " + node.endpoint() + ": " + description, hint)
-                        .build(),
-                true,
-                false);
+        return new Failure(CallErrors.transportFailed(node, status), true, false);
     }
 
     /**
@@ -119,36 +101,7 @@ public final class Failures {
                 false);
     }
 
-    /** Returns the failure for a deadline that passed before the request could be sent. */
-    static Failure connectTimeout(NodeChannel node) {
-        ErrorDetail detail = RegistryException.detail(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "no connection to " + node.endpoint() + " in time",
-                        "Allow more time, or look at the quorum's status.")
-                .setApplied(ErrorDetail.Applied.APPLIED_NO)
-                .build();
-        return new Failure(detail, false, false);
-    }
-
-    /** Returns the failure for a call that was queued in the client until its deadline. */
-    static Failure notStarted(int inFlight) {
-        ErrorDetail detail = RegistryException.detail(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "the call was not sent, because this client had " + inFlight + " others of its kind in flight",
-                        "Make fewer calls at a time, allow more time, or look at the quorum's status.")
-                .setApplied(ErrorDetail.Applied.APPLIED_NO)
-                .build();
-        return new Failure(detail, false, false);
-    }
-
-    static Failure closedBeforeStart() {
-        ErrorDetail detail = RegistryException.detail(
-                        ErrorCode.NO_QUORUM,
-                        "the call was not sent, because the client was closed",
-                        "Wait for pending calls before you close the client.")
-                .build();
-        return new Failure(detail, false, false);
-    }
+    
 
     /** Returns the failure for a request that may have been sent but received no response. */
     static Failure responseTimeout(NodeChannel node) {
@@ -167,11 +120,7 @@ public final class Failures {
                 || !previousFailure.fromNode()) {
             return detail;
         }
-        return detail.toBuilder()
-                .setMessage("no answer in time; previous error: "
-                        + previousFailure.detail().getMessage())
-                .setHint(previousFailure.detail().getHint())
-                .build();
+        return CallErrors.timedOutAfter(detail, previousFailure.detail());
     }
 
     /**
@@ -186,11 +135,7 @@ public final class Failures {
         return switch (failure.code()) {
             case UNAUTHENTICATED, FORBIDDEN, LIMIT_EXCEEDED, INVALID_REQUEST -> unknown;
             case OVERLOADED, NO_LEADER, NO_QUORUM ->
-                RegistryException.detail(
-                                ErrorCode.DEADLINE_EXCEEDED,
-                                "no outcome after " + attempts + " attempts; last error: " + detail.getMessage(),
-                                detail.getHint())
-                        .build();
+                CallErrors.outcomeUnknown(attempts, detail);
             default -> detail.hasPrimary() || !failure.fromNode() || !isSameRegion ? unknown : detail;
         };
     }
@@ -205,41 +150,9 @@ public final class Failures {
                         || findCause(cause, UnresolvedAddressException.class) != null);
     }
 
-    private static ErrorDetail connectError(NodeChannel node, Status status) {
-        Throwable http3Cause = findCause(status.getCause(), Http3ConnectException.class);
-        String description =
-                http3Cause == null ? String.valueOf(status.getCause()) : "HTTP/3: " + http3Cause.getMessage();
-        // Shorten a refusal, because Netty's native transport adds error numbers that mean nothing to users.
-        String reason = description.contains("refused") ? "connection refused" : description;
-        return RegistryException.detail(
-                        ErrorCode.NO_QUORUM,
-                        "cannot connect to " + node.endpoint() + ": " + reason,
-                        "Check that the quorum runs and that the endpoints are right.")
-                .build();
-    }
+    
 
-    private static ErrorDetail tlsError(NodeChannel node, @Nullable Throwable cause) {
-        Throwable handshake = findCause(cause, SSLHandshakeException.class);
-        String reason = handshake == null ? "" : ": " + handshake.getMessage();
-        return RegistryException.detail(
-                        ErrorCode.UNAUTHENTICATED, "TLS with " + node.endpoint() + " failed" + reason, tlsHint(cause))
-                .build();
-    }
-
-    /** Returns a hint for a TLS failure. Errors about validity dates usually mean that a clock is wrong. */
-    private static String tlsHint(@Nullable Throwable cause) {
-        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        if (findCause(cause, CertificateNotYetValidException.class) != null) {
-            return "The node's certificate is not valid yet, and the local time is " + now + ": is this clock right?";
-        }
-        if (findCause(cause, CertificateExpiredException.class) != null) {
-            return "The node's certificate has expired, and the local time is " + now
-                    + ": renew it, unless this clock is wrong.";
-        }
-        return "Check that the CA and the client certificate belong to this quorum.";
-    }
-
-    private static @Nullable Throwable findCause(@Nullable Throwable throwable, Class<? extends Throwable> type) {
+    static @Nullable Throwable findCause(@Nullable Throwable throwable, Class<? extends Throwable> type) {
         Throwable cause = throwable;
         for (int depth = 0; cause != null && depth < 16; depth++) {
             if (type.isInstance(cause)) {

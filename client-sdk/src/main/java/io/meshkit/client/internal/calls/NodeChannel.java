@@ -124,18 +124,11 @@ public final class NodeChannel {
         try {
             return new ReloadingTlsSource(security);
         } catch (IOException | IllegalArgumentException e) {
-            throw invalidTlsFiles(e);
+            throw CallErrors.invalidTlsFiles(e);
         }
     }
 
-    /** Returns the error that a caller gets for invalid TLS files. */
-    public static RegistryException invalidTlsFiles(Exception cause) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "cannot use the TLS files: " + (cause instanceof IllegalArgumentException ? cause.getMessage() : cause),
-                "Check that ca, certificate and key are PEM files, and that the key is not encrypted.",
-                cause);
-    }
+    
 
     public Endpoint endpoint() {
         return channels.endpoint();

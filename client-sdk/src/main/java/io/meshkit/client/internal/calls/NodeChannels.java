@@ -163,10 +163,7 @@ final class NodeChannels {
 
     private int httpsPort(TransportKind kind) {
         if (endpoint.httpsPort() == 0) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "transport " + kind + " needs the HTTPS port of " + endpoint.node() + ", which is not known",
-                    "Add httpsPort to the endpoint, or use transport grpc.");
+            throw CallErrors.missingHttpsPort(kind, endpoint);
         }
         return endpoint.httpsPort();
     }

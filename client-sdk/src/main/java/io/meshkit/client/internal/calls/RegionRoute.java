@@ -144,17 +144,9 @@ public final class RegionRoute {
 
     /** Adds the region's name and a hint to an error from a region that the user did not configure. */
     public ErrorDetail withRegionContext(Failures.Failure failure, ErrorDetail detail) {
-        boolean isCredentialError = failure.isCredentialError();
-        if (router == regions.home() || (failure.fromNode() && !isCredentialError)) {
+        if (router == regions.home() || (failure.fromNode() && !failure.isCredentialError())) {
             return detail;
         }
-        String hint = isCredentialError
-                ? "Use a certificate or a JWT that all regions trust, with a binding made at the primary, and trust the"
-                        + " CA of every region. Tokens and local.* bindings are valid in one region only."
-                : "Check that the nodes of that region can be reached from here. If it is gone, promote another.";
-        return detail.toBuilder()
-                .setMessage("at the primary, region " + router.region() + ": " + detail.getMessage())
-                .setHint(failure.code() == ErrorCode.FORBIDDEN ? (detail.getHint() + " " + hint).strip() : hint)
-                .build();
+        return CallErrors.failedInPrimaryRegion(router.region(), failure, detail);
     }
 }

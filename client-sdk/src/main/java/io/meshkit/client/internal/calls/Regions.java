@@ -179,7 +179,7 @@ public final class Regions {
             Optional.ofNullable(formerMembers.remove(node.node())).ifPresent(NodeChannel::close);
         }
         LOG.info(
-                "the members of the quorum are {} now",
+                "The members of the quorum are now {}",
                 newNodes.stream().map(NodeChannel::endpoint).toList());
         return true;
     }
@@ -230,7 +230,7 @@ public final class Regions {
             readsMustMove = reportedPrimary.getWholeRegistry() && readRegion != target;
             failovers.incrementAndGet();
             LOG.info(
-                    "region {} is the primary now, under epoch {}",
+                    "Region {} is now the primary, at epoch {}",
                     reportedPrimary.getRegion(),
                     reportedPrimary.getEpoch());
         }

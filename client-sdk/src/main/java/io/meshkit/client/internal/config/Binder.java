@@ -85,7 +85,7 @@ public final class Binder implements TypeAdapterFactory {
         return new TypeAdapter<>() {
             @Override
             public void write(JsonWriter out, T value) {
-                throw new UnsupportedOperationException("documents are only read");
+                throw new UnsupportedOperationException("writing config documents is not supported");
             }
 
             @Override

@@ -217,7 +217,8 @@ public final class ReportSender {
         if (response.getDropped() > 0) {
             capacity.degraded(RegistryException.of(
                     ErrorCode.LIMIT_EXCEEDED,
-                    "the registry has no room for more config reports, so mesh config status omits this instance",
+                    "the registry has reached its limit of config reports, so omnirelay mesh config"
+                        + " status omits this instance",
                     "Close the live configs and reporters that are no longer used."));
         } else {
             capacity.succeeded();

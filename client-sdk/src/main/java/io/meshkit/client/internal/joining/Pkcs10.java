@@ -36,7 +36,7 @@ public final class Pkcs10 {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has P-256", e);
+            throw new IllegalStateException("failed to generate a P-256 key pair", e);
         }
     }
 

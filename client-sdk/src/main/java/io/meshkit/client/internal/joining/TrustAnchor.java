@@ -66,13 +66,13 @@ public record TrustAnchor(String quorumId, List<X509Certificate> certificates) {
             try (InputStream body = response.body()) {
                 String text = new String(body.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
                 if (response.statusCode() != 200 || !text.startsWith(QUORUM_ID_PREFIX)) {
-                    throw new IOException("it answers " + response.statusCode() + " and no trust anchor");
+                    throw new IOException("the server did not return a quorum's CA certificates (HTTP status " + response.statusCode() + ")");
                 }
                 return parse(text);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+            throw new IOException("interrupted while fetching the quorum's CA certificates", e);
         }
     }
 

@@ -62,8 +62,7 @@ public final class HeldShard implements OwnedShard {
     @Override
     public MutationOptions guarded(MutationOptions options) {
         if (!isOwned()) {
-            throw RegistryException.of(
-                    ErrorCode.LEASE_EXPIRED, this + " is not owned any more", "Stop working on the shard.");
+            throw OwnershipErrors.notOwned(this);
         }
         return options.toBuilder()
                 .setFencingShard(namespace() + "/" + id())
@@ -73,6 +72,6 @@ public final class HeldShard implements OwnedShard {
 
     @Override
     public String toString() {
-        return "shard " + namespace() + "/" + id() + " under epoch " + epoch;
+        return "shard " + namespace() + "/" + id() + " (epoch " + epoch + ")";
     }
 }

@@ -143,11 +143,7 @@ final class ShardSlot {
                 && slowReport == null
                 && nowNanos - phaseStartNanos > SLOW_HANDLER_NANOS) {
             slowReport = supervision.part();
-            slowReport.degraded(RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    shard + ": its handler has been " + phase.handlerActivity() + " for "
-                            + TimeUnit.NANOSECONDS.toSeconds(SLOW_HANDLER_NANOS) + " s",
-                    "Take a thread dump to see where it is blocked. No other worker can take the shard meanwhile."));
+            slowReport.degraded(OwnershipErrors.slowHandler(shard, phase.handlerActivity(), SLOW_HANDLER_NANOS));
         }
     }
 

@@ -1,4 +1,5 @@
 package io.meshkit.client.internal.shards;
+import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.ShardSlot.Phase;
@@ -405,7 +406,7 @@ public final class ShardSlots {
             } else {
                 long pauseNanos = slot.recordFailure(context.nanoTime());
                 eventLoop.schedule(() -> reconcile(slot), pauseNanos);
-                slot.supervision.failed(Problems.thrownBy("acquired() for " + shard, thrown));
+                slot.supervision.failed(TaskErrors.thrownBy("acquired() for " + shard, thrown));
                 onHandlerStopped(slot, shard, false);
             }
             reconcile(slot);
@@ -429,7 +430,7 @@ public final class ShardSlots {
                         slot.supervision.succeeded();
                         onHandlerStopped(slot, shard, false);
                     } else {
-                        slot.supervision.failed(Problems.thrownBy("released() for " + shard, thrown));
+                        slot.supervision.failed(TaskErrors.thrownBy("released() for " + shard, thrown));
                         enter(slot, Phase.DRAINING);
                         int generation = slot.generation;
                         eventLoop.schedule(
@@ -450,7 +451,7 @@ public final class ShardSlots {
         enter(slot, Phase.LOSING);
         handler.lost(shard, thrown -> {
             if (thrown != null) {
-                slot.supervision.degraded(Problems.thrownBy("lost() for " + shard, thrown));
+                slot.supervision.degraded(TaskErrors.thrownBy("lost() for " + shard, thrown));
             }
             onHandlerStopped(slot, shard, true);
             reconcile(slot);

@@ -127,11 +127,7 @@ public final class WorkerLease {
             return;
         }
         RegistryException problem = rejection.code() == ErrorCode.ALREADY_EXISTS
-                ? RegistryException.of(
-                        rejection.code(),
-                        "another process has the node id of " + this + ", or an earlier one was not closed: "
-                                + rejection.detail().getMessage(),
-                        "Give each process its own node id. This one gets its shards when the other's lease has expired.")
+                ? OwnershipErrors.nodeIdInUse(toString(), rejection)
                 : rejection;
         supervision.retry(problem, () -> eventLoop.execute(this::register));
     }
@@ -171,7 +167,7 @@ public final class WorkerLease {
         if (leaseGuard == null) {
             return;
         }
-        supervision.failed(Problems.leaseLost("the work on the shards has stopped, because " + reason));
+        supervision.failed(OwnershipErrors.workStopped(reason));
         stopKeepAlives();
         events.suspended();
         verifyLease(0);
@@ -233,8 +229,7 @@ public final class WorkerLease {
         stopKeepAlives();
         leaseId = 0;
         if (wasActive) {
-            supervision.failed(Problems.leaseLost(
-                    "the work on the shards has stopped, because the lease has expired or was revoked"));
+            supervision.failed(OwnershipErrors.workStopped("the lease has expired or was revoked"));
             events.suspended();
         }
         events.ended();

@@ -67,10 +67,7 @@ final class BlockedCallbacks {
             }
             calls.remove(this);
             report = supervision.part();
-            report.degraded(RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    description + " has not returned for " + LIMIT_SECONDS + " s",
-                    "Take a thread dump to see where thread " + thread.getName() + " is blocked."));
+            report.degraded(TaskErrors.callbackBlocked(description, thread, LIMIT_SECONDS));
         }
 
         synchronized void end() {

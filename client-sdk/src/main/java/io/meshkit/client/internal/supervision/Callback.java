@@ -36,10 +36,10 @@ public final class Callback {
         if (thrown == null) {
             supervision.succeeded();
         } else if (isFinalCall) {
-            task.warn("has ended, and a callback has failed", Problems.thrownBy(description, thrown));
+            task.warn("has ended, and a callback has failed", TaskErrors.thrownBy(description, thrown));
         } else {
             // This is ignored if the task was closed meanwhile, which may have interrupted the code.
-            supervision.degraded(Problems.thrownBy(description, thrown));
+            supervision.degraded(TaskErrors.thrownBy(description, thrown));
         }
         return thrown;
     }

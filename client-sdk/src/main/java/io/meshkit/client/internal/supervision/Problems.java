@@ -17,37 +17,10 @@ public final class Problems {
         Throwable cause = isWrapper && failure.getCause() != null ? failure.getCause() : failure;
         return cause instanceof RegistryException error
                 ? error
-                : RegistryException.of(ErrorCode.INTERNAL, "the call failed: " + describe(cause), "", cause);
+                : TaskErrors.callFailed(cause);
     }
 
-    /**
-     * Returns the problem for an exception from the application's code.
-     *
-     * @param code describes that code, such as "the listener"
-     */
-    public static RegistryException thrownBy(String code, Throwable thrown) {
-        if (thrown instanceof RegistryException error) {
-            return RegistryException.of(
-                    error.code(),
-                    code + " threw an exception: " + error.detail().getMessage(),
-                    error.detail().getHint(),
-                    error);
-        }
-        return RegistryException.of(
-                ErrorCode.INTERNAL,
-                code + " threw " + describe(thrown),
-                "Fix the cause, or catch the exception in " + code + ".",
-                thrown);
-    }
-
-    /** Returns the problem for a lease that has ended, or may have. */
-    public static RegistryException leaseLost(String reason) {
-        return RegistryException.of(
-                ErrorCode.LEASE_EXPIRED,
-                reason,
-                "Check the credential, the connection to the registry, and that no other process uses the same id."
-                        + " Use a longer TTL if this process pauses.");
-    }
+    
 
     /** Returns a name such as "leader loop billing". */
     public static String title(TaskStatus.Kind kind, String name) {
@@ -77,12 +50,5 @@ public final class Problems {
         };
     }
 
-    private static String describe(Throwable thrown) {
-        try {
-            return thrown.toString();
-        } catch (RuntimeException | Error e) {
-            // An exception's getMessage() is the application's code too.
-            return thrown.getClass().getName();
-        }
-    }
+    
 }

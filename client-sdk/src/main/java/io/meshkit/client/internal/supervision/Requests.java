@@ -17,22 +17,12 @@ public final class Requests {
     private Requests() {}
 
     public static void requireId(String subject, String id) {
-        require(
-                ID.matcher(id).matches(),
-                "the " + subject + " \"" + id + "\" is invalid",
-                "Use 1 to 128 letters, digits, dots, underscores or hyphens, and start with a letter or digit.");
+        if (!ID.matcher(id).matches()) { throw TaskErrors.invalidId(subject, id); }
     }
 
     public static void requireTtl(Duration ttl) {
-        require(
-                ttl.compareTo(TTL_MIN) >= 0 && ttl.compareTo(TTL_MAX) <= 0,
-                "the TTL " + ttl + " is out of range",
-                "Use a TTL from 1 s to 1 day.");
+        if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) { throw TaskErrors.ttlOutOfRange(ttl); }
     }
 
-    public static void require(boolean condition, String message, String hint) {
-        if (!condition) {
-            throw RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
-        }
-    }
+    
 }

@@ -38,7 +38,7 @@ public final class Blocking {
             throw new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             future.cancel(true);
-            throw interrupted("an answer", e);
+            throw interrupted("a response", e);
         }
     }
 

@@ -97,7 +97,7 @@ public final class Callbacks {
             step.run();
         } catch (Throwable e) {
             LoggerFactory.getLogger(Callbacks.class)
-                    .warn("{} threw an exception; the client continues", description, e);
+                    .warn("Ignoring an exception from {}; the client keeps running", description, e);
         }
     }
 }

@@ -87,7 +87,7 @@ public final class InformerCache<T extends Message> {
     private void collectState(List<RegistryRecord> records) {
         TreeMap<String, T> stateSoFar = pendingState;
         if (stateSoFar == null) {
-            throw new IllegalStateException("received a state message outside of an initial state");
+            throw new IllegalStateException("the watch delivered initial-state records when none were expected");
         }
         for (RegistryRecord record : records) {
             T value = type.unwrap().apply(record);
@@ -143,10 +143,7 @@ public final class InformerCache<T extends Message> {
 
     private void checkSize(int size) {
         if (size > recordsMax) {
-            throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "the informer may hold " + recordsMax + " records (recordsMax), and more than that match",
-                    "Raise recordsMax, or narrow the request's filter.");
+            throw WatchErrors.tooManyRecords(recordsMax);
         }
     }
 
@@ -234,7 +231,7 @@ public final class InformerCache<T extends Message> {
     private Map<String, TreeSet<String>> byKey(String index) {
         Map<String, TreeSet<String>> byKey = indexes.get(index);
         if (byKey == null) {
-            throw new IllegalArgumentException("no index " + index + "; known: " + new TreeSet<>(indexes.keySet()));
+            throw new IllegalArgumentException("unknown index " + index + "; the informer has the indexes " + new TreeSet<>(indexes.keySet()));
         }
         return byKey;
     }

@@ -75,13 +75,13 @@ final class WatchResumeState {
             return onOpened(message);
         }
         if (!opened) {
-            return protocolViolation(event + " before opened");
+            return protocolViolation("it sent " + event + " before OPENED");
         }
         return switch (event) {
             case STATE ->
                 receivingInitialState
                         ? advance(message)
-                        : protocolViolation("a part of the initial state after it was complete");
+                        : protocolViolation("it sent more of the initial state after SYNCED");
             case SYNCED -> onSynced(message);
             case CHANGE -> onChange(message);
             case BOOKMARK ->
@@ -93,22 +93,21 @@ final class WatchResumeState {
 
     private Verdict onOpened(WatchResponse message) {
         if (opened) {
-            return protocolViolation("opened twice");
+            return protocolViolation("it sent OPENED twice");
         }
         if (resumed) {
             if (message.getRevision() > revision) {
-                return protocolViolation("it would resume after revision " + message.getRevision() + ", and " + revision
-                        + " was delivered last");
+                return protocolViolation("it resumed after revision " + message.getRevision() + ", but the last delivered revision is " + revision);
             }
             opened = true;
             return Verdict.SKIP;
         }
         receivingInitialState = message.getOpened().getStart() == WatchStart.WATCH_START_INITIAL_STATE;
         if (needsInitialState && !receivingInitialState) {
-            return protocolViolation("no initial state, which was asked for");
+            return protocolViolation("it did not send the requested initial state");
         }
         if (needsInitialState && !linearizable && message.getRevision() < revision) {
-            return protocolViolation("its state is of revision " + message.getRevision() + ", older than " + revision);
+            return protocolViolation("its initial state is at revision " + message.getRevision() + ", older than the last delivered revision " + revision);
         }
         opened = true;
         synced = false;
@@ -119,7 +118,7 @@ final class WatchResumeState {
 
     private Verdict onSynced(WatchResponse message) {
         if (message.getRevision() < revision) {
-            return protocolViolation("synced at revision " + message.getRevision() + " after " + revision);
+            return protocolViolation("it sent SYNCED at revision " + message.getRevision() + ", older than the last delivered revision " + revision);
         }
         receivingInitialState = false;
         boolean wasSynced = synced;
@@ -130,7 +129,7 @@ final class WatchResumeState {
 
     private Verdict onChange(WatchResponse message) {
         if (receivingInitialState) {
-            return protocolViolation("a change before the initial state was complete");
+            return protocolViolation("it sent a change before the initial state was complete");
         }
         return message.getRevision() <= revision ? Verdict.SKIP : advance(message);
     }

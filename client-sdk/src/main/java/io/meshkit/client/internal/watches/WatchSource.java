@@ -153,10 +153,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         NodeRouter router = regionRoute.selectRouter();
         NodeChannel pinned = regionRoute.pinnedChannel();
         if (pinned == null && regionRoute.pinnedNodeId() != null) {
-            end(RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "no endpoint is known for node " + settings.node(),
-                    "Name one of the client's endpoints."));
+            end(WatchErrors.unknownNode(settings.node()));
             return true;
         }
         if (router.isBackingOff(pinned)) {
@@ -218,10 +215,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
 
     private void onMissingCredential(RegistryException cause) {
         watches.opening().leave(wake);
-        Failure failure = localFailure(
-                ErrorCode.UNAUTHENTICATED,
-                "there is no credential: " + cause.detail().getMessage(),
-                "Check the token.");
+        Failure failure = WatchErrors.missingCredential(cause);
         context.notifyCallEnded(new CallReport(spec.methodName(), null, null, failure.detail()));
         onRefusal(new RegistryException(failure.detail()));
     }
@@ -254,13 +248,12 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         if (!moved || !hasPosition) {
             return;
         }
-        String cause = "the client has moved to another region, which does not know the position of the watch";
         if (settings.resync()) {
-            restart(ResyncReason.POSITION_UNKNOWN, cause);
+            restart(ResyncReason.POSITION_UNKNOWN, WatchErrors.POSITION_UNKNOWN);
             // The listener may block before the stream is read, and must not hold up the other watches.
             watches.opening().leave(wake);
         } else {
-            end(RegistryException.of(ErrorCode.COMPACTED, cause, "Watch again, from the initial state."));
+            end(WatchErrors.positionUnknown());
         }
     }
 
@@ -269,7 +262,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
     public boolean checkRegion(long nowNanos) {
         WatchStream current = stream;
         if (current != null && regionRoute.needsReroute()) {
-            current.interrupt(localFailure(ErrorCode.NO_QUORUM, "the client has moved to another region", ""));
+            current.interrupt(WatchErrors.regionChanged());
         }
         return false;
     }
@@ -278,8 +271,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
     private void leaveUnhealthyNode(WatchStream current) {
         NodeChannel node = current.node();
         if (regionRoute.pinnedNodeId() == null && regionRoute.router().hasConfirmedNodeExcept(node)) {
-            current.interrupt(localFailure(
-                    ErrorCode.NO_QUORUM, "node " + node.endpoint() + " does not answer or cannot serve", ""));
+            current.interrupt(WatchErrors.nodeUnhealthy(node));
         }
     }
 
@@ -298,9 +290,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         boolean wasOpened = resumeState.isOpened();
         WatchResumeState.Verdict verdict = resumeState.accept(message);
         if (verdict == WatchResumeState.Verdict.BROKEN) {
-            String problem =
-                    "node " + current.node().endpoint() + " violated the watch protocol: " + resumeState.fault();
-            onStreamEnd(current, localFailure(ErrorCode.INTERNAL, problem, "Look at the node's log."));
+            onStreamEnd(current, WatchErrors.protocolViolation(current.node(), resumeState.fault()));
             return true;
         }
         if (!wasOpened) {
@@ -332,8 +322,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         if (!timer.hasPassed(silenceEndNanos)) {
             return false;
         }
-        String problem = "node " + current.node().endpoint() + " was silent for " + allowed;
-        onStreamEnd(current, localFailure(ErrorCode.NO_QUORUM, problem, ""));
+        onStreamEnd(current, WatchErrors.nodeSilent(current.node(), allowed));
         return true;
     }
 
@@ -366,10 +355,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         NodeChannel node = current.node();
         Failure failure = streamFailure != null
                 ? streamFailure
-                : localFailure(
-                        ErrorCode.NO_QUORUM,
-                        "node " + node.endpoint() + " ended the stream: it may be shutting down",
-                        "");
+                : WatchErrors.streamEnded(node);
         if (!regionRoute.needsReroute()) {
             current.recordFailure(failure);
         }
@@ -463,11 +449,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         wake.run();
     }
 
-    private static Failure localFailure(ErrorCode code, String message, String hint) {
-        boolean mayHaveBeenSent = true;
-        boolean fromNode = false;
-        return new Failure(RegistryException.detail(code, message, hint).build(), mayHaveBeenSent, fromNode);
-    }
+    
 
     /** Cancels the current stream, if any. Thread-safe. */
     void cancelStream() {

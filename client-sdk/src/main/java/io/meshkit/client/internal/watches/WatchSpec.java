@@ -60,6 +60,6 @@ record WatchSpec(MethodDescriptor<Message, WatchResponse> method, Message reques
             }
         }
         throw new IllegalArgumentException(
-                "not a request of a watch: " + request.getDescriptorForType().getFullName());
+                "expected a watch request, but got  " + request.getDescriptorForType().getFullName());
     }
 }

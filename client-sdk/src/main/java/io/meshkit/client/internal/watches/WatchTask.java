@@ -89,8 +89,7 @@ final class WatchTask implements Watch {
             finish(
                     closed
                             ? null
-                            : RegistryException.of(
-                                    ErrorCode.INTERNAL, "the watch failed: " + e, "Please report it.", e));
+                            : WatchErrors.unexpected(e));
         }
         if (hasMore || wakeups.addAndGet(-handled) > 0) {
             watches.executor().execute(this::run);

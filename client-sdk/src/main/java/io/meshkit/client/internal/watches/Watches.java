@@ -65,11 +65,7 @@ public final class Watches {
             throw new IllegalStateException("the client is closed");
         }
         if (runningWatches.size() >= WATCHES_MAX && !isExempt) {
-            throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "this client already has " + WATCHES_MAX + " watches, which is its limit",
-                    "Close the watches, informers and caches that are no longer used, or share them."
-                            + " MeshKitClient.backgroundTasks() lists them.");
+            throw WatchErrors.tooManyWatches(WATCHES_MAX);
         }
         runningWatches.add(task);
     }

@@ -53,7 +53,7 @@ final class RegistryStarter implements ApplicationListener<SpringApplicationEven
                 newRegistry.putConfig(document.name(), document.format(), document.content());
             } catch (RegistryException e) {
                 throw new IllegalArgumentException(
-                        "Correct the document " + document.name() + " in @AutoConfigureTestRegistry: "
+                        "Failed to store the config document " + document.name() + " of @AutoConfigureTestRegistry: "
                                 + e.detail().getMessage(),
                         e);
             }

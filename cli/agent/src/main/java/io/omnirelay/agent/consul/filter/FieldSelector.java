@@ -56,7 +56,7 @@ final class FieldSelector {
     }
 
     Predicate<JsonObject> contains(String text) {
-        require(isText(type instanceof JsonArray list ? list.get(0) : type) || isMap(type), "in and contains");
+        require(isText(type instanceof JsonArray list ? list.get(0) : type) || isMap(type), "the operators 'in' and 'contains'");
         return any(value -> switch (value) {
             case JsonArray list -> list.contains(new JsonPrimitive(text));
             case JsonObject map -> map.has(text);
@@ -65,7 +65,7 @@ final class FieldSelector {
     }
 
     Predicate<JsonObject> isEmpty() {
-        require(isText(type) || type.isJsonArray() || isMap(type), "is empty");
+        require(isText(type) || type.isJsonArray() || isMap(type), "the operator 'is empty'");
         return any(value -> switch (value) {
             case JsonArray list -> list.isEmpty();
             case JsonObject map -> map.isEmpty();
@@ -135,7 +135,7 @@ final class FieldSelector {
         @Override
         public char charAt(int index) {
             if (++reads > READS_MAX) {
-                throw new IllegalArgumentException("the regular expression takes too long");
+                throw new IllegalArgumentException("the regular expression takes too long to evaluate");
             }
             return text.charAt(index);
         }

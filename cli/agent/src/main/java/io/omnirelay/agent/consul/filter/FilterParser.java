@@ -69,7 +69,7 @@ public final class FilterParser {
 
     private Predicate<JsonObject> term() {
         if (++depth > DEPTH_MAX) {
-            throw new IllegalArgumentException("it is nested more than " + DEPTH_MAX + " levels deep");
+            throw new IllegalArgumentException("the expression is nested more than " + DEPTH_MAX + " levels deep");
         }
         Predicate<JsonObject> filter;
         if (accept("not")) {

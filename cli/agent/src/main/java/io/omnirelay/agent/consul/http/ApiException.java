@@ -5,7 +5,7 @@ public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private static final String SEE_DOCS =
-            " This is a MeshKit agent, and its docs/guides/consul.md lists what it supports.";
+            " This is a MeshKit agent. See docs/guides/consul.md for what it supports.";
 
     private final int status;
     private boolean unsupported;

@@ -44,7 +44,7 @@ public record Reply(int status, Map<String, String> headers, ByteString content)
         StringJoiner text = new StringJoiner(",", prefix, request.has("pretty") ? suffix + "\n" : suffix);
         parts.forEachOrdered(part -> {
             if (text.add(part).length() > JSON_CHARS_MAX) {
-                throw new ApiException(500, "The answer would exceed 16 MiB. Ask for less, or register fewer tags.");
+                throw HttpErrors.responseTooLarge();
             }
         });
         return new Reply(200, Map.of("Content-Type", "application/json"), ByteString.copyFromUtf8(text.toString()));

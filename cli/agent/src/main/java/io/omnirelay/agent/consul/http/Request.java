@@ -59,7 +59,7 @@ public record Request(
 
     public String body() {
         if (content.size() > BODY_BYTES_MAX) {
-            throw ApiException.unsupported(413, "The body of a request can have at most 64 KiB.");
+            throw HttpErrors.bodyTooLarge();
         }
         return content.toStringUtf8();
     }
@@ -83,7 +83,7 @@ public record Request(
             case "" -> has(parameter);
             case "1", "t", "true" -> true;
             case "0", "f", "false" -> false;
-            default -> throw ApiException.invalid("The parameter " + parameter + " must be true or false.");
+            default -> throw HttpErrors.invalidBoolean(parameter);
         };
     }
 
@@ -94,13 +94,13 @@ public record Request(
     /** Refuses another method, and any other parameter, because ignoring one could change the answer. */
     void require(String allowedMethod, Collection<String> allowedParameters) {
         if (!method.equals(allowedMethod)) {
-            throw new ApiException(405, "This endpoint needs the method " + allowedMethod + ".");
+            throw HttpErrors.methodNotAllowed(allowedMethod);
         }
         for (String name : parameters.keySet()) {
             boolean isEmpty = EMPTY_PARAMETERS.contains(name)
                     && String.join("", values(name)).isEmpty();
             if (!allowedParameters.contains(name) && !COMMON_PARAMETERS.contains(name) && !isEmpty) {
-                throw ApiException.unsupported("The parameter " + name + " is not supported here.");
+                throw HttpErrors.unsupportedParameter(name);
             }
         }
     }

@@ -24,7 +24,7 @@ public record Route(String method, String path, List<String> parameters, Handler
         request.require(method, parameters);
         String name = request.path().substring(path.length());
         if (path.endsWith("/") && name.isEmpty()) {
-            throw ApiException.invalid("A name or an id must follow " + path + ".");
+            throw HttpErrors.missingName(path);
         }
         return handler.handle(request, name);
     }

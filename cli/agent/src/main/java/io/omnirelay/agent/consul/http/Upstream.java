@@ -51,7 +51,7 @@ public final class Upstream {
 
     public Reply pass(Request request, Duration timeout) throws InterruptedException {
         if (!request.target().startsWith("/v1/") || request.path().matches("/v1/agent/(monitor|metrics/stream)")) {
-            throw new ApiException(501, "Consul's UI and streams are not passed on. Call it at " + address + ".");
+            throw HttpErrors.notForwarded(address);
         }
 
         String target = NOT_IN_URI

@@ -174,7 +174,7 @@ public final class MergedDiscovery implements AutoCloseable {
             try {
                 OtherInstances polledInstances = new OtherInstances(clients.instances(serviceId), others.ipAddresses());
                 if (failing) {
-                    LOG.warn("Reading service {} from another discovery client works again", serviceId);
+                    LOG.warn("Service {} can be read from the other discovery client again", serviceId);
                 }
                 failing = false;
                 if (polledInstances.instances().isEmpty() || !firstPoll.isDone()) {

@@ -33,7 +33,7 @@ class CredentialMetricsAutoConfiguration {
     @Bean
     MeterBinder meshKitCredentialMetrics(ObjectProvider<MeshKitClient> client) {
         return registry -> Gauge.builder("meshkit.client.credential.remaining", () -> secondsLeft(client.getObject()))
-                .description("Time until the credential or one of its bindings expires")
+                .description("Time until the MeshKit client's credential or one of its bindings expires")
                 .baseUnit("seconds")
                 .register(registry);
     }
@@ -43,7 +43,7 @@ class CredentialMetricsAutoConfiguration {
         return registry -> {
             for (TaskStatus.State state : EnumSet.complementOf(EnumSet.of(TaskStatus.State.CLOSED))) {
                 Gauge.builder("meshkit.client.tasks", () -> tasks(client.getObject(), state))
-                        .description("Background tasks in each state")
+                        .description("Number of the MeshKit client's background tasks, by state")
                         .tag("state", state.name().toLowerCase(Locale.ROOT))
                         .register(registry);
             }
