@@ -122,13 +122,15 @@ final class CallDispatcher implements CallContext {
         credential.setCertificateFile(tlsFiles.certificate());
     }
 
-    /**
-     * Starts a call. Dependent stages of the future run on an I/O thread, and must not block.
-     *
-     * @param internal true for the client's own background calls
-     */
+    /** Who started a call: the application, or one of the SDK's background tasks. */
+    enum Caller {
+        APPLICATION,
+        SDK
+    }
+
+    /** Starts a call. Dependent stages of the future run on an I/O thread, and must not block. */
     <Q extends Message, R extends Message> CompletableFuture<Reply<R>> start(
-            MethodDescriptor<Q, R> method, Q request, CallSettings settings, boolean internal) {
+            MethodDescriptor<Q, R> method, Q request, CallSettings settings, Caller caller) {
         if (closed) {
             return CompletableFuture.failedFuture(new IllegalStateException("the client is closed"));
         }
@@ -141,16 +143,16 @@ final class CallDispatcher implements CallContext {
                 settings.node() == null ? methodTraits.regionTarget() : RegionTarget.HOME);
         // Split a call for several leases by region. LeaseKeeper's internal calls are already split.
         if (followPrimary
-                && !internal
+                && caller == Caller.APPLICATION
                 && settings.retries()
                 && LeaseSplit.leaseIds(request).size() > 1) {
             long endNanos = nanoTime() + settings.deadline().toNanos();
             return LeaseSplit.call(request, part -> {
                 Duration remainingTime = Duration.ofNanos(Math.max(1, endNanos - nanoTime()));
-                return startTask(method, methodTraits, part, settings.withDeadline(remainingTime), false);
+                return startTask(method, methodTraits, part, settings.withDeadline(remainingTime), caller);
             });
         }
-        return startTask(method, methodTraits, request, settings, internal);
+        return startTask(method, methodTraits, request, settings, caller);
     }
 
     /**
@@ -158,7 +160,7 @@ final class CallDispatcher implements CallContext {
      */
     <Q extends Message, R extends Message> CompletableFuture<R> callAnyRegion(
             MethodDescriptor<Q, R> method, Q request) {
-        return startTask(method, traits(method).withRegionTarget(RegionTarget.ANY), request, CallSettings.DEFAULT, true)
+        return startTask(method, traits(method).withRegionTarget(RegionTarget.ANY), request, CallSettings.DEFAULT, Caller.SDK)
                 .thenApply(Reply::response);
     }
 
@@ -199,8 +201,8 @@ final class CallDispatcher implements CallContext {
             MethodTraits methodTraits,
             Q request,
             CallSettings settings,
-            boolean internal) {
-        ObservedCall hooks = new ObservedCall(observers, tokens, method, internal);
+            Caller caller) {
+        ObservedCall hooks = new ObservedCall(observers, tokens, method, caller == Caller.SDK);
         try {
             CallTask<Q, R> task = new CallTask<>(this, method, methodTraits, request, settings, hooks);
             // Only the application's calls are throttled: its lists and ordinary mutations wait for a concurrency slot.
@@ -236,7 +238,7 @@ final class CallDispatcher implements CallContext {
                 traits(whoAmI).withRegionTarget(regionTarget),
                 WhoAmIRequest.getDefaultInstance(),
                 LEADER_LOOKUP_SETTINGS,
-                true);
+                Caller.SDK);
     }
 
     /** Runs the task periodically on the client's timer thread. */

@@ -133,8 +133,7 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
 
                         @Override
                         public JoinedIdentity renew() throws IOException {
-                            // Null keeps the lifetime of the current certificate.
-                            return renewer.renew(null);
+                            return renewer.renewWithSameLifetime();
                         }
                     },
                     listener,

@@ -80,8 +80,8 @@ public record ClientContext(
         Path file = Files.isDirectory(path) ? path.resolve("client.yaml") : path;
         Object tree;
         try {
-            // true: YAML nulls and merge keys are interpreted instead of being read as strings.
-            tree = YamlReader.readValues(TextFiles.read(file), true);
+            boolean resolveNulls = true;
+            tree = YamlReader.readValues(TextFiles.read(file), resolveNulls);
         } catch (IOException e) {
             throw ClientErrors.invalidContext(file, "cannot be read: " + e.getMessage());
         } catch (YAMLException | TextLimits.ExceededException e) {

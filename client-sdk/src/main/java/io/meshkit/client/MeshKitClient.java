@@ -1,4 +1,5 @@
 package io.meshkit.client;
+import io.meshkit.client.CallDispatcher.Caller;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -132,8 +133,7 @@ public class MeshKitClient implements AutoCloseable {
     /** Like {@link #call(MethodDescriptor, Message, CallSettings)}, and also returns the node and transport used. */
     public <Q extends Message, R extends Message> Reply<R> exchange(
             MethodDescriptor<Q, R> method, Q request, CallSettings settings) {
-        // The false marks an application call, as opposed to one of the client's own background calls.
-        return Blocking.await(dispatcher.start(method, request, settings, false));
+        return Blocking.await(dispatcher.start(method, request, settings, Caller.APPLICATION));
     }
 
     /**
@@ -149,7 +149,7 @@ public class MeshKitClient implements AutoCloseable {
     public <Q extends Message, R extends Message> CompletableFuture<R> callAsync(
             MethodDescriptor<Q, R> method, Q request, CallSettings settings) {
         return UserFuture.of(
-                dispatcher.start(method, request, settings, false),
+                dispatcher.start(method, request, settings, Caller.APPLICATION),
                 Reply::response,
                 callbacks().forStages());
     }
@@ -158,7 +158,7 @@ public class MeshKitClient implements AutoCloseable {
     public <Q extends Message, R extends Message> CompletableFuture<Reply<R>> exchangeAsync(
             MethodDescriptor<Q, R> method, Q request, CallSettings settings) {
         return UserFuture.of(
-                dispatcher.start(method, request, settings, false),
+                dispatcher.start(method, request, settings, Caller.APPLICATION),
                 Function.identity(),
                 callbacks().forStages());
     }
@@ -167,7 +167,7 @@ public class MeshKitClient implements AutoCloseable {
     <Q extends Message, R extends Message, T> CompletableFuture<T> callAndMap(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> mapper) {
         return UserFuture.of(
-                dispatcher.start(method, request, settings, false),
+                dispatcher.start(method, request, settings, Caller.APPLICATION),
                 reply -> mapper.apply(reply.response()),
                 callbacks().forStages());
     }
@@ -175,7 +175,7 @@ public class MeshKitClient implements AutoCloseable {
     /** Makes a call for the application whose future completes on an I/O thread, and cannot be cancelled. */
     <Q extends Message, R extends Message> CompletableFuture<R> callDirect(
             MethodDescriptor<Q, R> method, Q request, CallSettings callSettings) {
-        return dispatcher.start(method, request, callSettings, false).thenApply(Reply::response);
+        return dispatcher.start(method, request, callSettings, Caller.APPLICATION).thenApply(Reply::response);
     }
 
     /** Wraps a future so that its dependent stages run on the callback executor. */
@@ -332,7 +332,7 @@ public class MeshKitClient implements AutoCloseable {
     /** Makes an internal background call. Its future completes on an I/O thread. */
     <Q extends Message, R extends Message> CompletableFuture<R> callInternal(
             MethodDescriptor<Q, R> method, Q request, CallSettings callSettings) {
-        return dispatcher.start(method, request, callSettings, true).thenApply(Reply::response);
+        return dispatcher.start(method, request, callSettings, Caller.SDK).thenApply(Reply::response);
     }
 
     ClientObserver observer() {

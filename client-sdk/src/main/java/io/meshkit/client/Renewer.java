@@ -84,6 +84,10 @@ public final class Renewer {
         return renewedIdentity;
     }
 
+    JoinedIdentity renewWithSameLifetime() throws IOException {
+        return renew(null);
+    }
+
     private void requireFileInDirectory(@Nullable Path file, String name) {
         if (file == null || !file.equals(directory.resolve(name))) {
             throw ClientErrors.fileNotInContext(directory, name);

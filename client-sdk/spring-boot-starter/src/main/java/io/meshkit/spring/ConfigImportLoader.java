@@ -92,7 +92,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
         try (MeshKitClient client = ClientFactory.create(resource.clientProperties, Stream.of())) {
             return resource.documents.stream()
                     .flatMap(name -> read(client, resource, name).stream())
-                    .map(document -> new ImportedDocument(document, resource.isRequired(document.getName()), true))
+                    .map(document -> ImportedDocument.fromRegistry(document, resource.isRequired(document.getName())))
                     .toList();
         } catch (RegistryException unreachable) {
             return loadFromCacheOrSkip(resource, unreachable);
@@ -135,7 +135,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                                     ? Optional.of(ImportedDocument.absent(name))
                                     : Optional.empty()))
                     .flatMap(Optional::stream)
-                    .map(document -> new ImportedDocument(document, resource.isRequired(document.getName()), false))
+                    .map(document -> ImportedDocument.offline(document, resource.isRequired(document.getName())))
                     .filter(imported -> imported.exists() || !imported.isRequired())
                     .toList();
             // A partial set would give the application a combination of values that it has never run with.
@@ -149,7 +149,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
         }
         log.warn(problem + "; starting without it");
         return resource.documents.stream()
-                .map(name -> new ImportedDocument(ImportedDocument.absent(name), false, false))
+                .map(name -> ImportedDocument.offline(ImportedDocument.absent(name), false))
                 .toList();
     }
 }

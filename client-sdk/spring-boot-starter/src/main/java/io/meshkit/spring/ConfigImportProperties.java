@@ -16,4 +16,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record ConfigImportProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("true") boolean refresh,
-        @Nullable Path cacheDirectory) {}
+        @Nullable Path cacheDirectory) {
+    static final ConfigImportProperties DISABLED = new ConfigImportProperties(false, false, null);
+}

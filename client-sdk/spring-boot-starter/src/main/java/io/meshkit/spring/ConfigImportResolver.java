@@ -37,14 +37,14 @@ final class ConfigImportResolver implements ConfigDataLocationResolver<ConfigImp
         Binder binder = context.getBinder();
         String requestedName = location.getNonPrefixedValue(PREFIX);
         if (!MeshKitEnabled.isEnabled(binder)) {
-            // MeshKit is disabled. Return a placeholder with import and refresh turned off, because without any
+            // MeshKit is disabled. Return a placeholder, because without any
             // resource Spring Boot would fail an import that is not optional.
             return List.of(new ConfigImport(
                     List.of(requestedName),
                     location.isOptional(),
                     false,
                     new Binder(List.of()).bindOrCreate("meshkit", MeshKitProperties.class),
-                    new ConfigImportProperties(false, false, null),
+                    ConfigImportProperties.DISABLED,
                     null));
         }
         String name = requestedName.isEmpty()

@@ -73,8 +73,7 @@ final class ConfigWatcher implements AutoCloseable {
         @Override
         public void added(String name, ConfigDocument document) {
             present = true;
-            // The last argument says that this version comes from the registry.
-            onChange(new ImportedDocument(document, imported.isRequired(), true));
+            onChange(ImportedDocument.fromRegistry(document, imported.isRequired()));
         }
 
         @Override
@@ -85,7 +84,7 @@ final class ConfigWatcher implements AutoCloseable {
         @Override
         public void deleted(String name, ConfigDocument before) {
             present = false;
-            onChange(new ImportedDocument(ImportedDocument.absent(name), imported.isRequired(), true));
+            onChange(ImportedDocument.fromRegistry(ImportedDocument.absent(name), imported.isRequired()));
         }
 
         /**

@@ -89,8 +89,7 @@ class DiscoveryAutoConfiguration {
     @Bean
     MergedDiscovery meshKitMergedDiscovery(
             ServiceCache services, DiscoveryProperties discovery, ApplicationContext context) {
-        // Merges MeshKit's instances with those of other registries, such as Eureka. The last argument is how long an
-        // instance that has deregistered from MeshKit is ignored in their lists.
+        // Merges MeshKit's instances with those of other registries, such as Eureka.
         return new MergedDiscovery(
                 new ServiceLookup(services)::getAsync,
                 services::namesAsync,

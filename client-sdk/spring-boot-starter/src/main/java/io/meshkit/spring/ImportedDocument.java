@@ -46,10 +46,19 @@ final class ImportedDocument {
      * @param required false if the import is optional
      * @param fromRegistry false if the registry was unreachable
      */
-    ImportedDocument(ConfigDocument document, boolean required, boolean fromRegistry) {
+    private ImportedDocument(ConfigDocument document, boolean required, boolean fromRegistry) {
         this.document = document;
         this.required = required;
         this.fromRegistry = fromRegistry;
+    }
+
+    static ImportedDocument fromRegistry(ConfigDocument document, boolean required) {
+        return new ImportedDocument(document, required, true);
+    }
+
+    /** Returns a cached or absent document, for use while the registry is unreachable. */
+    static ImportedDocument offline(ConfigDocument document, boolean required) {
+        return new ImportedDocument(document, required, false);
     }
 
     static ConfigDocument absent(String name) {

@@ -41,12 +41,11 @@ public class MeshKitAutoConfiguration {
             MeshKitProperties properties,
             Environment environment,
             ObjectProvider<PeerCustomizer> customizers) {
-        // The last argument is the shutdown delay after deregistration.
         return new MeshKitRegistration(
                 client,
                 properties.registration(),
                 environment,
                 customizers.orderedStream().toList(),
-                Duration.ZERO);
+                MeshKitRegistration.NO_SHUTDOWN_DELAY);
     }
 }

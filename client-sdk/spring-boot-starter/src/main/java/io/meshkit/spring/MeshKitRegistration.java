@@ -37,6 +37,8 @@ public final class MeshKitRegistration implements SmartLifecycle {
     /** Delays reporting a reason, so that an application that becomes ready quickly never appears as unready. */
     private static final Executor DELAYED_EXECUTOR = CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS);
 
+    static final Duration NO_SHUTDOWN_DELAY = Duration.ZERO;
+
     private static final Logger LOG = LoggerFactory.getLogger(MeshKitRegistration.class);
 
     /** A reason why a running application is not registered. */

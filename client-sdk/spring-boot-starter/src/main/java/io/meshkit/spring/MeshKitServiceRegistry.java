@@ -45,8 +45,7 @@ final class MeshKitServiceRegistry implements ServiceRegistry<Registration> {
             return;
         }
         Peer peer = toPeer(instance);
-        // Duration.ZERO: stopping it does not wait for callers to notice the deregistration.
-        MeshKitRegistration newRegistration = new MeshKitRegistration(client, () -> peer, ttl, Duration.ZERO);
+        MeshKitRegistration newRegistration = new MeshKitRegistration(client, () -> peer, ttl, MeshKitRegistration.NO_SHUTDOWN_DELAY);
         stop(otherRegistrations.put(peer.getId(), newRegistration));
         newRegistration.start();
     }

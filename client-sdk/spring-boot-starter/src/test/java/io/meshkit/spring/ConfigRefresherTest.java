@@ -186,7 +186,7 @@ class ConfigRefresherTest {
 
     private String offer(String name, String text) {
         outcomes.clear();
-        updates.offer(List.of(new ImportedDocument(yaml(name, text), false, true)));
+        updates.offer(List.of(ImportedDocument.fromRegistry(yaml(name, text), false)));
         return String.join(", ", outcomes);
     }
 

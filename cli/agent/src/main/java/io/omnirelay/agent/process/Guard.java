@@ -116,15 +116,14 @@ final class Guard {
         }
     }
 
-    /**
-     * Makes the watchdog exit.
-     *
-     * @param killProcesses whether it kills the processes first
-     */
-    void end(boolean killProcesses) {
-        if (!killProcesses) {
-            input.writeLine("release");
-        }
+    /** Tells the watchdog to exit, and to leave the processes running. */
+    void release() {
+        input.writeLine("release");
+        input.closeWriteEnd();
+    }
+
+    /** Tells the watchdog to kill the processes, and then to exit. */
+    void killAndExit() {
         input.closeWriteEnd();
     }
 }

@@ -22,6 +22,7 @@ final class Libc {
     static final boolean LINUX = System.getProperty("os.name").equals("Linux");
     static final boolean MAC = System.getProperty("os.name").startsWith("Mac");
 
+    static final long NULL = 0;
     static final long SIG_DFL = 0;
     static final long SIG_IGN = 1;
 

@@ -54,8 +54,7 @@ public final class NativeSignals implements AutoCloseable {
 
     private void intercept(int signal) {
         long action = Libc.allocateStruct(Arena.global()).address();
-        // With a null (0) new action, sigaction only reads the current one.
-        if (Libc.call("sigaction", signal, 0, action) == 0) {
+        if (Libc.call("sigaction", signal, Libc.NULL, action) == 0) {
             savedActions.put(signal, action);
             installHandler(signal);
         }

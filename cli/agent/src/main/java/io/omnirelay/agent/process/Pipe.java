@@ -13,6 +13,8 @@ record Pipe(int readEnd, int writeEnd) {
     private static final int READ_BYTES = 1 << 16;
 
     private static final short POLLIN = 1;
+    private static final int ONE_DESCRIPTOR = 1;
+    private static final int NO_WAIT = 0;
 
     static Pipe open() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
@@ -31,11 +33,11 @@ record Pipe(int readEnd, int writeEnd) {
      */
     boolean copyAvailable(OutputStream target) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            // Fill in a struct pollfd, and poll this one descriptor with a timeout of 0.
+            // Fill in a struct pollfd.
             MemorySegment pollFd = Libc.allocateStruct(arena);
             pollFd.set(ValueLayout.JAVA_INT, 0, readEnd);
             pollFd.set(ValueLayout.JAVA_SHORT, Integer.BYTES, POLLIN);
-            if (Libc.call("poll", pollFd.address(), 1, 0) != 1) {
+            if (Libc.call("poll", pollFd.address(), ONE_DESCRIPTOR, NO_WAIT) != 1) {
                 return false;
             }
             MemorySegment buffer = arena.allocate(READ_BYTES);

@@ -97,8 +97,8 @@ public final class ProcessTree implements AutoCloseable {
                 Guard watchdog = new Guard(launch.orphanGrace());
                 var unused = TRACKER.addChild(watchdog.pid());
                 ProcessTree tree = start(launch, words, watchdog);
-                // The flag marks the tree as long-lived, which every command is except a health check (CHECK).
-                TRACKER.add(tree, launch.mode() != Mode.CHECK);
+                boolean isLongLived = launch.mode() != Mode.CHECK;
+            TRACKER.add(tree, isLongLived);
                 return tree;
             } catch (IOException e) {
                 throw ProcessErrors.startFailed(launch.command(), e);
@@ -124,8 +124,7 @@ public final class ProcessTree implements AutoCloseable {
                     words, InheritedProcessState.CURRENT.environmentWith(launch.variables()), descriptors, placement);
             return new ProcessTree(launch, pid, watchdog, output);
         } catch (IOException e) {
-            // Makes the watchdog exit without killing anything.
-            watchdog.end(false);
+            watchdog.release();
             if (output != null) {
                 output.closeReadEnd();
             }
@@ -316,7 +315,7 @@ public final class ProcessTree implements AutoCloseable {
             }
             closed = true;
             TRACKER.remove(this);
-            watchdog.end(killRemaining);
+            if (killRemaining) { watchdog.killAndExit(); } else { watchdog.release(); }
             if (hadTerminal) {
                 Terminal.takeBack(members);
             }

@@ -8,6 +8,8 @@ import java.lang.foreign.Arena;
  */
 public final class Terminal {
     private static final int DESCRIPTOR = open();
+    private static final int NO_SIGNAL = 0;
+    private static final int OWN_GROUP = 0;
 
     private Terminal() {}
 
@@ -50,11 +52,14 @@ public final class Terminal {
      */
     static void takeBack(TreeMembers members) {
         int foreground = Libc.call("tcgetpgrp", DESCRIPTOR);
-        // kill(-group, 0) sends no signal; it fails if the group does not exist.
-        if (foreground > 0 && (members.contains(foreground) || Libc.call("kill", -foreground, 0) != 0)) {
+        if (foreground > 0 && (members.contains(foreground) || !groupExists(foreground))) {
             Libc.call("tcsetpgrp", DESCRIPTOR, Libc.call("getpgrp"));
             // Resume our own group: a pager in the same pipeline was stopped if it tried to read meanwhile.
-            Libc.call("kill", 0, Libc.signalNumber("CONT"));
+            Libc.call("kill", OWN_GROUP, Libc.signalNumber("CONT"));
         }
+    }
+
+    private static boolean groupExists(int group) {
+        return Libc.call("kill", -group, NO_SIGNAL) == 0;
     }
 }

@@ -145,7 +145,7 @@ public final class LockRun implements WrappedRun {
     private @Nullable LeadershipHandle awaitUnlessStopped(Future<LeadershipHandle> campaign)
             throws InterruptedException {
         while (stopSignal == null) {
-            pause(0);
+            takePendingSignal();
             try {
                 return campaign.get(stopSignal == null ? POLL_MS : STOP_GRACE_MS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
@@ -163,8 +163,7 @@ public final class LockRun implements WrappedRun {
         if (!handle.elected().isDone()) {
             log.accept("waiting for lock " + scope);
         }
-        // Pick up a signal that has already arrived.
-        pause(0);
+        takePendingSignal();
         while (stopSignal == null && handle.lease().isGood()) {
             if (handle.isLeader() && !leaseRemainsAtMostFraction(handle, 2)) {
                 return true;
@@ -182,6 +181,10 @@ public final class LockRun implements WrappedRun {
     }
 
     
+
+    private void takePendingSignal() throws InterruptedException {
+        pause(0);
+    }
 
     /** Sleeps until the time is up or a signal arrives. Before the command runs, SIGHUP and SIGQUIT also mean stop. */
     private void pause(long millis) throws InterruptedException {

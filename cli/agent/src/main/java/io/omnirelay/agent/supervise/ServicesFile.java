@@ -97,8 +97,8 @@ final class ServicesFile {
             return Optional.empty();
         }
         try {
-            // The last argument holds default intervals and thresholds for the checks; this file format sets none.
-            return Optional.of(LocalService.of(peer.build(), leaseTtl, checks, ProbeSpec.getDefaultInstance()));
+            ProbeSpec noTimingDefaults = ProbeSpec.getDefaultInstance();
+            return Optional.of(LocalService.of(peer.build(), leaseTtl, checks, noTimingDefaults));
         } catch (IllegalArgumentException e) {
             errors.add(node, path, String.valueOf(e.getMessage()));
             return Optional.empty();

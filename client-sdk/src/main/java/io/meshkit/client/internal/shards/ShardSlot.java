@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * transitions. Must be used only on the worker's event loop.
  */
 final class ShardSlot {
+    static final long NO_EPOCH = -1;
+
     private static final long SLOW_HANDLER_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long BACKOFF_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int DOUBLINGS_MAX = 6;
@@ -65,8 +67,8 @@ final class ShardSlot {
     @Nullable
     ShardHolder strayHolder;
 
-    /** The epoch of the claim that this worker last released, or -1 if there is none. */
-    long releasedEpoch = -1;
+    /** The epoch of the claim that this worker last released, or {@link #NO_EPOCH}. */
+    long releasedEpoch = NO_EPOCH;
     /** The time until which the claim is deferred because another worker holds the shard. */
     long claimDeferredUntilNanos;
     /** If the shard was reassigned, the time until which this worker keeps it while awaiting the new owner's claim. */

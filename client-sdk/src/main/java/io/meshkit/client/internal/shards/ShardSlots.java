@@ -258,7 +258,7 @@ public final class ShardSlots {
     void clearOutdatedMarks() {
         for (ShardSlot slot : slots.values()) {
             slot.rejectedRecord = null;
-            slot.releasedEpoch = -1;
+            slot.releasedEpoch = ShardSlot.NO_EPOCH;
         }
         reconcileAll();
     }
@@ -484,9 +484,9 @@ public final class ShardSlots {
                 enter(slot, Phase.STOPPED);
                 onCallRejected(slot, rejection);
             } else {
-                // Remember the released epoch so that it is not claimed again, unless (-1) a failover may have lost the
+                // Remember the released epoch so that it is not claimed again, unless a failover may have lost the
                 // claim.
-                slot.releasedEpoch = slot.failoversAtClaim == context.failovers() ? slot.epoch : -1;
+                slot.releasedEpoch = slot.failoversAtClaim == context.failovers() ? slot.epoch : ShardSlot.NO_EPOCH;
                 enter(slot, Phase.FREE);
                 reconcile(slot);
             }
