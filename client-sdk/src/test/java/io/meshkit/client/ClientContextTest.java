@@ -45,7 +45,7 @@ class ClientContextTest {
                 made.key(),
                 directory.resolve("team.token"));
         assertThat(copied.ambiguity().orElseThrow())
-                .startsWith("the context copy names a certificate and a token: the certificate ")
+                .startsWith("the context copy has both a certificate and a token: the certificate ")
                 .contains("team.token is not used");
         ClientContext token = new ClientContext(
                 "team", made.clusterId(), made.endpoints(), made.ca(), null, null, directory.resolve("team.token"));
@@ -65,7 +65,7 @@ class ClientContextTest {
         assertThat(ClientContext.load(file).transport()).isEqualTo(TransportMode.HTTP3);
         Files.writeString(file, context().toYaml(directory) + "transport: pigeon\n");
         assertThatThrownBy(() -> ClientContext.load(file))
-                .hasMessageContaining("auto, http3, http2, grpc, grpc-h3: pigeon");
+                .hasMessageContaining("auto, http3, http2, grpc, grpc-h3, but got pigeon");
     }
 
     @Test

@@ -159,7 +159,7 @@ class FollowPrimaryTest {
         us.close();
         read(PATIENT);
 
-        assertThatThrownBy(() -> write(BRIEF)).hasMessageContaining("at the primary, region us");
+        assertThatThrownBy(() -> write(BRIEF)).hasMessageContaining("in the primary region us");
         assertThat(read(PATIENT)).isEqualTo("eu");
     }
 
@@ -236,7 +236,7 @@ class FollowPrimaryTest {
 
         primary(us, 22, true);
 
-        assertThat(lost.get()).contains("lost its grant");
+        assertThat(lost.get()).contains("no longer valid after a forced failover");
         assertThat(handle.isLeader()).isFalse();
     }
 }

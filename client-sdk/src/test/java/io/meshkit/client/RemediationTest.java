@@ -12,8 +12,8 @@ class RemediationTest {
     void text_inDoubt_saysHowToSettleIt() {
         assertThat(Remediation.text(RegistryException.detail(ErrorCode.LEADERSHIP_LOST, "m", "Look there.")
                         .build()))
-                .isEqualTo("Look there. It may have been applied: repeat it with the same request id, or read the"
-                        + " record.");
+                .isEqualTo("Look there. The change may have been applied. Retry with the same request id, or read the"
+                        + " record to check.");
     }
 
     @Test
@@ -28,6 +28,6 @@ class RemediationTest {
         assertThat(Remediation.text(RegistryException.detail(ErrorCode.OVERLOADED, "m", "")
                         .setRetryDelay(RegistryException.millis(1500))
                         .build()))
-                .isEqualTo("Nothing was changed; trying again can help. Try again in 1.5 s.");
+                .isEqualTo("Nothing was changed, so it is safe to retry. Try again in 1.5 s.");
     }
 }

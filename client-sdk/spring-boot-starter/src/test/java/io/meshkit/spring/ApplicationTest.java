@@ -191,7 +191,7 @@ class ApplicationTest {
     void missingSetting_isExplainedInPlaceOfAStackTrace(String argument) {
         Explained.last = null;
         assertThatThrownBy(() -> start(argument)).isNotNull();
-        assertThat(Explained.last.getDescription()).contains("No property gives the address");
+        assertThat(Explained.last.getDescription()).contains("The address of the registry is not configured");
         assertThat(Explained.last.getAction()).contains("Set meshkit.context to the client.yaml");
     }
 

@@ -63,7 +63,7 @@ class ContextLifecycleTest {
     @Test
     void endpointOfACustomizer_isRefused() {
         assertThatThrownBy(contextOf(AddedEndpoint.class)::getApplicationContext)
-                .hasStackTraceContaining("would call another registry");
+                .hasStackTraceContaining("has endpoints other than the test registry's");
     }
 
     @SpringBootTest
@@ -73,7 +73,7 @@ class ContextLifecycleTest {
     @Test
     void badDocument_isNamed() {
         assertThatThrownBy(contextOf(BadDocument.class)::getApplicationContext)
-                .hasStackTraceContaining("Correct the document shop");
+                .hasStackTraceContaining("Failed to store the config document shop");
     }
 
     @SpringJUnitConfig(Object.class)

@@ -92,7 +92,7 @@ class TestRegistryIT {
         Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17.0.9\"\n");
         assertNamed(JavaHomes.PROPERTY, directory.toString(), directory + " is not Java 25 or newer");
         Path below = directory.resolve("release").resolve("cache");
-        assertNamed(ServerFiles.PROPERTY, below.toString(), "cannot be unpacked in " + below);
+        assertNamed(ServerFiles.PROPERTY, below.toString(), "failed to unpack the server into " + below);
     }
 
     private static void assertNamed(String property, String value, String problem) {

@@ -85,10 +85,10 @@ public final class HealthChecks {
             completedChecks.add(spec.build());
         }
         try {
-            // Creates the probes only to validate the checks. Errors say "probe", but these commands say "check".
+            // Creates the probes only to validate the checks.
             createProbes(completedChecks);
         } catch (RegistryException e) {
-            throw new IllegalArgumentException(e.detail().getMessage().replaceFirst("^probe", "check"), e);
+            throw new IllegalArgumentException(e.detail().getMessage(), e);
         }
         return List.copyOf(completedChecks);
     }

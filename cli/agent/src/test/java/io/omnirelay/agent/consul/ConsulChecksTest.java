@@ -57,7 +57,7 @@ class ConsulChecksTest {
                 consul.applyTo(own.withChecks(Stream.of(passing.with(Instance.CRITICAL, Instance.TTL_EXPIRED))));
 
         assertThat(seen.status()).isEqualTo(Instance.PASSING);
-        assertThat(seen.gaps()).singleElement().asString().contains("reports only in Consul");
+        assertThat(seen.gaps()).singleElement().asString().contains("TTL updates only in Consul");
     }
 
     @Test

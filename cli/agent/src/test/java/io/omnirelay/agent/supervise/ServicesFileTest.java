@@ -81,12 +81,12 @@ class ServicesFileTest {
             services: [{id: a, role: r}, {id: a, role: s}]               | also has the id a
             services: [{id: a, role: r, leaseTtl: soon}]                 | leaseTtl: must be a duration
             services: [{id: a, role: r, leaseTtl: 2d}]                   | 1s to 24h
-            services: [{id: a, role: r, checks: ["localhost:80"]}]       | checks[0]: cannot check
+            services: [{id: a, role: r, checks: ["localhost:80"]}]       | checks[0]: invalid health check
             services: [{id: a, role: r, checks: ["tcp://localhost"]}]    | must be host:port
             services: [{id: a, role: r, checks: ["grpc://localhost"]}]   | HOST:PORT
             services: [{id: a, role: r, checks: ["command:"]}]           | params.command is missing
             services: [{id: a, role: r, checks: [{kind: ping}]}]         | command, grpc, h2ping, http
-            services: [{id: a, role: r, checks: [{headers: [a]}]}]       | must map names to texts
+            services: [{id: a, role: r, checks: [{headers: [a]}]}]       | must map header names to strings
             services: [{id: a, role: r, checks: [{headers: {a b: c}}]}]  | a header must have the form
             """)
     void invalidFile_namesThePlaceAndTheCause(String text, String cause) {

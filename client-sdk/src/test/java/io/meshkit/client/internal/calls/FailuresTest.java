@@ -22,7 +22,7 @@ class FailuresTest {
         Status status = Status.DEADLINE_EXCEEDED.withDescription("Name resolution delay 0.0 seconds. [closed=[]]");
 
         assertThat(Failures.fromStatus(status, null, node).detail().getMessage())
-                .isEqualTo("node " + node.endpoint() + ": no answer in time");
+                .isEqualTo("node " + node.endpoint() + ": the request timed out");
     }
 
     @Test
