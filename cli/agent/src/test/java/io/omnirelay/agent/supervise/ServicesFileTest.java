@@ -19,7 +19,7 @@ class ServicesFileTest {
 
     @Test
     void exampleOfTheGuide_isValid(@TempDir Path directory) throws Exception {
-        String guide = Files.readString(Path.of("..", "docs", "guides", "other-languages.md"));
+        String guide = Files.readString(Path.of("..", "..", "docs", "guides", "other-languages.md"));
         String example = guide.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1")
                 .replace(
                         "/etc/search/ca.pem",
