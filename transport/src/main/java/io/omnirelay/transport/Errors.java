@@ -11,7 +11,7 @@ import io.grpc.protobuf.StatusProto;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
-import io.omnirelay.transport.tls.ClientTlsFailures;
+import io.omnirelay.transport.internal.ClientTlsFailure;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -87,7 +87,7 @@ public final class Errors {
     /** Converts a status other than OK, using the error detail in the trailers if there is one. */
     public static RegistryException of(Status status, @Nullable Metadata trailers) {
         ErrorDetail detail = detail(status, trailers);
-        ClientTlsFailures.Explanation tlsFailure = detail == null ? ClientTlsFailures.explain(status.getCause()) : null;
+        ClientTlsFailure tlsFailure = detail == null ? ClientTlsFailure.of(status.getCause()) : null;
         if (tlsFailure != null) {
             detail = RegistryException.detail(ErrorCode.UNAUTHENTICATED, tlsFailure.message(), tlsFailure.hint())
                     .build();

@@ -1,6 +1,5 @@
 package io.omnirelay.transport;
 
-import io.omnirelay.transport.internal.call.ClientPools;
 import java.time.Duration;
 
 /**
@@ -214,9 +213,11 @@ public final class TransportLimits {
 
     /** Builds the limits. Each setter throws IllegalArgumentException for a value outside its range. */
     public static final class Builder {
+        private static final long DEFAULT_POOL_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
         private int requestBodyBytesMax = 1 << 20;
-        private long requestBodyBytesInFlightMax = Math.max(1L << 20, ClientPools.defaultBytes());
-        private long streamBytesMax = ClientPools.defaultBytes();
+        private long requestBodyBytesInFlightMax = Math.max(1L << 20, DEFAULT_POOL_BYTES);
+        private long streamBytesMax = DEFAULT_POOL_BYTES;
         private int headerBytesMax = 16 << 10;
         private int uriBytesMax = 8 << 10;
         private int streamsPerConnectionMax = 256;

@@ -19,7 +19,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.internal.HandshakeQueue;
+import io.omnirelay.transport.internal.tls.HandshakeQueue;
 import io.omnirelay.transport.internal.call.ClientConnection;
 import io.omnirelay.transport.internal.call.ClientPools;
 import io.omnirelay.transport.internal.call.UnreadOutputLimiter;

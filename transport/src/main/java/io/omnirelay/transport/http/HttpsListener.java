@@ -10,7 +10,7 @@ import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.internal.EstablishedConnections;
-import io.omnirelay.transport.internal.HandshakeQueue;
+import io.omnirelay.transport.internal.tls.HandshakeQueue;
 import io.omnirelay.transport.tls.ReloadableSslContext;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.omnirelay.transport.tls;
 
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TlsMaterial;
-import io.omnirelay.transport.internal.PemTexts;
+import io.omnirelay.transport.internal.tls.PemTexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,4 +1,5 @@
 package io.omnirelay.transport.internal.call;
+import io.omnirelay.transport.TransportLimits;
 
 /**
  * The two memory pools that bound what one server holds on behalf of its clients, across all its ports. When a pool is
@@ -10,7 +11,7 @@ package io.omnirelay.transport.internal.call;
 public record ClientPools(SharedPool requests, SharedPool streams) {
     /** Returns the default size of each pool, which is an eighth of the heap. */
     public static long defaultBytes() {
-        return Runtime.getRuntime().maxMemory() / 8;
+        return TransportLimits.builder().build().streamBytesMax();
     }
 
     public static ClientPools of(long requestBytesMax, long streamBytesMax) {

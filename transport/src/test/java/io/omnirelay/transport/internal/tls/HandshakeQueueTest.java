@@ -1,4 +1,4 @@
-package io.omnirelay.transport.internal;
+package io.omnirelay.transport.internal.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,5 @@
-package io.omnirelay.transport.internal;
+package io.omnirelay.transport.internal.tls;
+import io.omnirelay.transport.internal.KeyTypes;
 
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.TlsMaterial;

@@ -1,4 +1,4 @@
-package io.omnirelay.transport.internal;
+package io.omnirelay.transport.internal.tls;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
