@@ -215,10 +215,4 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         ctx.fireUserEventTriggered(event);
     }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // Invalid packets or a lost connection. Closing makes the streams fail their calls.
-        ctx.close();
-    }
 }

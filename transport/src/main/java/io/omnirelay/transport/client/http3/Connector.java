@@ -1,4 +1,5 @@
 package io.omnirelay.transport.client.http3;
+import java.util.function.LongFunction;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -188,15 +189,7 @@ final class Connector {
                     .handler(new ChannelInitializer<QuicChannel>() {
                         @Override
                         protected void initChannel(QuicChannel channel) {
-                            channel.pipeline()
-                                    // The nulls: no handlers for push streams or unknown streams. true: disable QPACK's
-                                    // dynamic table.
-                                    .addLast(new Http3ClientConnectionHandler(
-                                            new ControlFrames(() -> connection),
-                                            null,
-                                            null,
-                                            new DefaultHttp3SettingsFrame(http3Settings()),
-                                            true));
+                            channel.pipeline().addLast(newHttp3Handler(), new ConnectionErrorHandler());
                         }
                     })
                     .remoteAddress(remote)
@@ -215,6 +208,18 @@ final class Connector {
                     newConnection.attach(udp, handshake.getNow(), liveness);
                 }
             });
+        }
+
+        private ChannelHandler newHttp3Handler() {
+            LongFunction<ChannelHandler> noPushStreamHandlers = null;
+            LongFunction<ChannelHandler> noUnknownStreamHandlers = null;
+            boolean disableQpackDynamicTable = true;
+            return new Http3ClientConnectionHandler(
+                    new ControlFrames(() -> connection),
+                    noPushStreamHandlers,
+                    noUnknownStreamHandlers,
+                    new DefaultHttp3SettingsFrame(http3Settings()),
+                    disableQpackDynamicTable);
         }
 
         private Http3Settings http3Settings() {
@@ -252,6 +257,19 @@ final class Connector {
             fail(cause);
             if (connection != null) {
                 connection.onSocketError(cause);
+            }
+        }
+
+        /**
+         * Closes the QUIC connection after an error, which fails its calls. It is installed before the handshake,
+         * because a handshake can still complete after the attempt has failed. Netty then reports that it cannot open
+         * the control stream of the closed connection.
+         */
+        private final class ConnectionErrorHandler extends ChannelInboundHandlerAdapter {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                fail(cause);
+                ctx.close();
             }
         }
     }
