@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * {@link TransportEvents} for metrics.
  */
 final class CallMetricsTracerFactory extends ServerStreamTracer.Factory {
+    private static final int NO_HTTP_STATUS = 0;
+
     private final Set<String> methods;
     private final TransportEvents events;
 
@@ -59,12 +61,11 @@ final class CallMetricsTracerFactory extends ServerStreamTracer.Factory {
         @Override
         public void streamClosed(Status status) {
             if (closed.compareAndSet(false, true)) {
-                // The 0 is the HTTP status, which a gRPC call does not have.
                 events.requestFinished(new RequestSummary(
                         method,
                         NegotiatedTransport.GRPC,
                         status.getCode().value(),
-                        0,
+                        NO_HTTP_STATUS,
                         System.nanoTime() - startNanos,
                         stream == null ? 0 : stream.receivedBytes(),
                         sentBytes.get()));

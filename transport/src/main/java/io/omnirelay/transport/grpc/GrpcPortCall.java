@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Writes are synchronized because grpc-java's call is not thread-safe, and another thread can abort this one.
  */
 final class GrpcPortCall<Q, R> extends AbstractCall<Q, R> {
+    private static final boolean RESPONSE_SENT = true;
+    private static final boolean RESPONSE_DROPPED = false;
+
     private static final Metadata.Key<String> ENCODING =
             Metadata.Key.of(GrpcHeaders.ENCODING, Metadata.ASCII_STRING_MARSHALLER);
 
@@ -74,13 +77,12 @@ final class GrpcPortCall<Q, R> extends AbstractCall<Q, R> {
 
         @Override
         public void onComplete() {
-            // The argument says whether the response was sent.
-            stream.onResponseEnded(true);
+            stream.onResponseEnded(RESPONSE_SENT);
         }
 
         @Override
         public void onCancel() {
-            stream.onResponseEnded(false);
+            stream.onResponseEnded(RESPONSE_DROPPED);
             // When a deadline passes, grpc-java only queues a reset, and keeps the unsent data until the reset is
             // written. Reset the stream directly to free that memory.
             stream.reset();

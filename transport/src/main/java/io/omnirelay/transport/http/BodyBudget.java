@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@link #tryAcquire}. Thread-safe.
  */
 public final class BodyBudget {
+    private static final int NO_EXEMPT_BYTES = 0;
+
     private final ClientPools pools;
 
     /** The reservation behind {@link #tryAcquire}, which belongs to no connection and is never evicted. */
@@ -26,9 +28,9 @@ public final class BodyBudget {
 
     private BodyBudget(ClientPools pools) {
         this.pools = pools;
-        // The claim gets its own usage counter, no uncharged allowance (0), and no eviction action, as pin() forbids
-        // eviction.
-        this.sharedClaim = pools.requests().claim(new AtomicLong(), 0, () -> {});
+        // A pinned claim is never evicted.
+        Runnable onEvicted = () -> {};
+        this.sharedClaim = pools.requests().claim(new AtomicLong(), NO_EXEMPT_BYTES, onEvicted);
         sharedClaim.pin();
     }
 

@@ -10,16 +10,24 @@ final class PercentDecoder {
     private PercentDecoder() {}
 
     /**
-     * Decodes the text as UTF-8.
+     * Decodes a path, or a part of one, as UTF-8.
      *
-     * @param plusIsSpace true for a query string, in which a plus sign means a space
      * @throws IllegalArgumentException for a malformed escape, invalid UTF-8 or a control character
      */
-    static String decode(String raw, boolean plusIsSpace) {
+    static String decodePath(String raw) {
+        return decode(raw);
+    }
+
+    /** Like {@link #decodePath}, but for a query string, in which a plus sign means a space. */
+    static String decodeQuery(String raw) {
+        return decode(raw.replace('+', ' '));
+    }
+
+    private static String decode(String raw) {
         boolean needsNoDecoding = true;
         for (int i = 0; i < raw.length() && needsNoDecoding; i++) {
             char c = raw.charAt(i);
-            needsNoDecoding = c > 0x1F && c < 0x7F && c != '%' && c != '+';
+            needsNoDecoding = c > 0x1F && c < 0x7F && c != '%';
         }
         if (needsNoDecoding) {
             return raw;
@@ -35,8 +43,6 @@ final class PercentDecoder {
                 }
                 bytes.put((byte) (high << 4 | low));
                 i += 2;
-            } else if (c == '+' && plusIsSpace) {
-                bytes.put((byte) ' ');
             } else if (c > 0xFF) {
                 throw new IllegalArgumentException("has a character that must be percent-encoded");
             } else {

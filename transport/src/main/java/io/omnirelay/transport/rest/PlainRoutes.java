@@ -45,8 +45,7 @@ final class PlainRoutes {
             return byPath.get(path);
         }
         try {
-            // false: a plus sign is not a space in a path.
-            return byPath.get(PercentDecoder.decode(path, false));
+            return byPath.get(PercentDecoder.decodePath(path));
         } catch (IllegalArgumentException e) {
             return null; // The RPC router reports the malformed path.
         }

@@ -91,8 +91,7 @@ final class QueryBinding {
 
     private static String decode(String raw) {
         try {
-            // "true" decodes a plus sign as a space.
-            return PercentDecoder.decode(raw, true);
+            return PercentDecoder.decodeQuery(raw);
         } catch (IllegalArgumentException e) {
             throw RequestErrors.invalid("The query " + e.getMessage(), "", "");
         }

@@ -88,7 +88,7 @@ final class Router<T> {
     Match<T> find(String method, String path) {
         int colon = path.lastIndexOf(':');
         if (colon > path.lastIndexOf('/')) {
-            return find(method, path.substring(0, colon), PercentDecoder.decode(path.substring(colon + 1), false));
+            return find(method, path.substring(0, colon), PercentDecoder.decodePath(path.substring(colon + 1)));
         }
         Match<T> match = find(method, path, "");
         Matcher encodedColon = ENCODED_COLON.matcher(path);
@@ -97,14 +97,14 @@ final class Router<T> {
         }
         // Many clients encode the colon before a custom method, so try that next. If the colon were part of a resource
         // name, the lookup above would have matched.
-        Match<T> verb = find(method, encodedColon.group(1), PercentDecoder.decode(encodedColon.group(2), false));
+        Match<T> verb = find(method, encodedColon.group(1), PercentDecoder.decodePath(encodedColon.group(2)));
         return verb.allowedMethods().isEmpty() ? match : verb;
     }
 
     private Match<T> find(String method, String path, String verb) {
         List<String> segments = new ArrayList<>();
         for (String raw : path.substring(1).split("/", -1)) {
-            String segment = PercentDecoder.decode(raw, false);
+            String segment = PercentDecoder.decodePath(raw);
             if (segment.equals(".") || segment.equals("..")) {
                 throw new IllegalArgumentException("has a dot segment");
             }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * all existing clients.
  */
 public final class CertificateChecks {
+    private static final int LEAF_ONLY = 1;
+
     private static final byte[] CHALLENGE = new byte[32];
 
     private CertificateChecks() {}
@@ -201,9 +203,9 @@ public final class CertificateChecks {
      */
     public static List<CertificateState> describe(ServerTls tls) {
         List<CertificateState> result = new ArrayList<>();
-        // Only the leaf of each chain is summarized. "named" certificates are those selected by SNI.
-        addSummaries(result, "main", tls.main().certificateChainPem(), 1);
-        tls.named().forEach(named -> addSummaries(result, "named", named.certificateChainPem(), 1));
+        // "named" certificates are those selected by SNI.
+        addSummaries(result, "main", tls.main().certificateChainPem(), LEAF_ONLY);
+        tls.named().forEach(named -> addSummaries(result, "named", named.certificateChainPem(), LEAF_ONLY));
         addSummaries(result, "ca", tls.main().trustedCaPem(), Integer.MAX_VALUE);
         return result;
     }

@@ -53,7 +53,7 @@ public final class RestFuzzTest extends FuzzTargets {
                 .getFirst()
                 .queryFields());
         return List.of(
-                FuzzTarget.ofText("percent", text -> PercentDecoder.decode(text, true))
+                FuzzTarget.ofText("percent", text -> PercentDecoder.decodeQuery(text))
                         .rejectsWith(IllegalArgumentException.class)
                         .seeds("a+b%20%C3%A9%2f"),
                 FuzzTarget.ofText(

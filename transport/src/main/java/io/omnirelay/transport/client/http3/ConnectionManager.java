@@ -254,16 +254,22 @@ final class ConnectionManager {
         closeIfShutDown();
     }
 
-    /** Rejects new calls, and closes the connections once the active calls have ended or been aborted. Thread-safe. */
-    void shutdown(boolean abortCalls) {
+    /** Rejects new calls, and closes the connections once the active calls have ended. Thread-safe. */
+    void shutdown() {
+        beginShutdown(() -> {});
+    }
+
+    /** Like {@link #shutdown}, but also fails the active calls. Thread-safe. */
+    void shutdownNow() {
+        beginShutdown(() -> Set.copyOf(activeCalls)
+                .forEach(call -> call.fail(Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked"))));
+    }
+
+    private void beginShutdown(Runnable beforeClosing) {
         shutdown = true;
         loop.execute(() -> {
             state = ConnectivityState.SHUTDOWN;
-            if (abortCalls) {
-                for (Http3ClientCall<?, ?> call : Set.copyOf(activeCalls)) {
-                    call.fail(Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked"));
-                }
-            }
+            beforeClosing.run();
             closeIfShutDown();
         });
     }

@@ -94,14 +94,13 @@ public final class Http3Channel extends ManagedChannel {
 
     @Override
     public ManagedChannel shutdown() {
-        // The argument says whether to abort the calls in flight.
-        connectionManager.shutdown(false);
+        connectionManager.shutdown();
         return this;
     }
 
     @Override
     public ManagedChannel shutdownNow() {
-        connectionManager.shutdown(true);
+        connectionManager.shutdownNow();
         return this;
     }
 

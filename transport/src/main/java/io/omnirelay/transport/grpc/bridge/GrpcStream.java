@@ -53,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  * loop unless noted.
  */
 final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStream.Transport {
+    private static final int NO_HTTP_STATUS = 0;
+
     /** The flow-control window with which a stream starts, in HTTP/2 and by default in HTTP/3. */
     private static final int STREAM_WINDOW_BYTES = 256 << 10;
 
@@ -346,7 +348,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
         });
     }
 
-    /** Releases the call's resources and reports it to the metrics, once. The HTTP status is 0 for gRPC calls. */
+    /** Releases the call's resources and reports it to the metrics, once. */
     private void finish(Status status, boolean delivered) {
         if (finished) {
             return;
@@ -360,7 +362,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
                         methodName,
                         negotiated,
                         status.getCode().value(),
-                        0,
+                        NO_HTTP_STATUS,
                         System.nanoTime() - startNanos,
                         input().receivedBytes(),
                         sentBytes));

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * callback runs if the pool takes that memory back. Thread-safe.
  */
 public final class ClientConnection {
+    private static final int NO_EXEMPT_BYTES = 0;
+
     private static final AttributeKey<ClientConnection> KEY = AttributeKey.valueOf(ClientConnection.class, "share");
 
     /** Requests up to this size, such as keep-alives, are never refused for lack of memory. */
@@ -81,8 +83,7 @@ public final class ClientConnection {
     }
 
     public Claim claimStream(Runnable onEvicted) {
-        // The 0 means that no size is exempt: every stream counts against the pool.
-        return pools.streams().claim(streamBytes, 0, isAnonymous, onEvicted);
+        return pools.streams().claim(streamBytes, NO_EXEMPT_BYTES, isAnonymous, onEvicted);
     }
 
     /** Returns a claim for output that the client has not read. */

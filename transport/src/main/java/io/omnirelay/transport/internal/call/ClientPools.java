@@ -15,10 +15,13 @@ public record ClientPools(SharedPool requests, SharedPool streams) {
     }
 
     public static ClientPools of(long requestBytesMax, long streamBytesMax) {
-        // The arguments are the capacity, the limit per connection, and the usage up to which a connection is never
-        // evicted. Running requests cannot be evicted, so one connection may use only half of the request pool.
+        // Running requests cannot be evicted, so one connection may use only half of the request pool.
+        long requestBytesPerConnection = requestBytesMax / 2;
+        long requestBytesNeverEvicted = requestBytesMax / 128;
+        long streamBytesPerConnection = streamBytesMax;
+        long streamBytesNeverEvicted = 0;
         return new ClientPools(
-                new SharedPool(requestBytesMax, requestBytesMax / 2, requestBytesMax / 128),
-                new SharedPool(streamBytesMax, streamBytesMax, 0));
+                new SharedPool(requestBytesMax, requestBytesPerConnection, requestBytesNeverEvicted),
+                new SharedPool(streamBytesMax, streamBytesPerConnection, streamBytesNeverEvicted));
     }
 }

@@ -21,6 +21,9 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * the text is malformed, and those that read one document return null if it is empty.
  */
 public final class YamlReader {
+    private static final String MERGE_FIRST_CHARS = "<";
+    private static final String NULL_FIRST_CHARS = "~nN\0";
+
     /** This is high, because the caller of {@link #stream} limits alias expansion itself. */
     private static final int STREAM_ALIASES_MAX = 10_000_000;
 
@@ -49,9 +52,8 @@ public final class YamlReader {
             protected void addImplicitResolvers() {}
         };
         if (resolveNulls) {
-            // The last argument lists the characters with which a matching scalar can begin.
-            stringResolver.addImplicitResolver(Tag.MERGE, Resolver.MERGE, "<");
-            stringResolver.addImplicitResolver(Tag.NULL, Resolver.NULL, "~nN\0");
+            stringResolver.addImplicitResolver(Tag.MERGE, Resolver.MERGE, MERGE_FIRST_CHARS);
+            stringResolver.addImplicitResolver(Tag.NULL, Resolver.NULL, NULL_FIRST_CHARS);
             stringResolver.addImplicitResolver(Tag.NULL, Resolver.EMPTY, null);
         }
         LoaderOptions options = new LoaderOptions();
