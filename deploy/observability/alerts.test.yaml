@@ -633,7 +633,7 @@ tests:
           - exp_labels: {job: meshkit, severity: critical}
             exp_annotations:
               summary: >-
-                The mass-expiry guard of meshkit is holding 40 overdue peers until
+                The mass-expiry guard of meshkit is delaying the expiry of 40 overdue peers until
                 1970-01-01 01:00:00 +0000 UTC, because keep-alives have not been reaching the registry
               runbook_url: docs/alerts.md#meshkitexpiryguardengaged
       - alertname: MeshkitExpiryGuardEngaged
@@ -642,6 +642,6 @@ tests:
           - exp_labels: {job: meshkit, severity: critical}
             exp_annotations:
               summary: >-
-                The mass-expiry guard of meshkit is holding 40 overdue peers until
-                they return or an operator releases it, because too many stopped renewing at once
+                The mass-expiry guard of meshkit is delaying the expiry of 40 overdue peers until
+                they return or an operator releases the guard, because too many stopped renewing at once
               runbook_url: docs/alerts.md#meshkitexpiryguardengaged

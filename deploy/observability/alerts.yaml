@@ -23,7 +23,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No node of {{ $labels.job }} answers
+          summary: All nodes of {{ $labels.job }} are down or unreachable
           runbook_url: docs/alerts.md#meshkitallnodesdown
       - alert: MeshkitNodeRestarts
         expr: resets(meshkit_process_uptime_seconds[1h]) > 3
@@ -63,7 +63,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: No reachable node of {{ $labels.job }} knows a leader, so nothing can be written
+          summary: No reachable node of {{ $labels.job }} has a leader, so all writes fail
           runbook_url: docs/alerts.md#meshkitnoleader
       - alert: MeshkitLeaderChangesOften
         # The term outlives restarts. The median, because a node that was cut off catches up with all terms at once.
@@ -79,7 +79,7 @@ groups:
           and on (job) sum by (job) (increase(meshkit_lease_expiries_total[10m])) > 0.1 * sum by (job) (meshkit_leases)
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize }} leases of {{ $labels.job }} have expired within 10 minutes, a tenth of all or more"
+          summary: "{{ $value | humanize }} leases of {{ $labels.job }} have expired within 10 minutes, which is more than 10% of all leases"
           runbook_url: docs/alerts.md#meshkitpeersexpire
       - alert: MeshkitExpiryGuardEngaged
         expr: max by (job) (meshkit_lease_expiry_guard_engaged) == 1
@@ -87,11 +87,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            The mass-expiry guard of {{ $labels.job }} is holding
+            The mass-expiry guard of {{ $labels.job }} is delaying the expiry of
             {{ with printf "max(meshkit_leases{job=%q, state='held'})" $labels.job | query }}{{ . | first | value }}{{ end }} overdue peers until
             {{ with printf "max(meshkit_lease_expiry_guard_end_timestamp_seconds{job=%q}) > 0" $labels.job | query -}}
             {{ . | first | value | humanizeTimestamp }}, because keep-alives have not been reaching the registry
-            {{- else }}they return or an operator releases it, because too many stopped renewing at once{{ end }}
+            {{- else }}they return or an operator releases the guard, because too many stopped renewing at once{{ end }}
           runbook_url: docs/alerts.md#meshkitexpiryguardengaged
       - alert: MeshkitClusterFailedOver
         expr: sum by (job) (increase(meshkit_cluster_failovers_total[15m])) > 0
@@ -117,14 +117,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs, but does not keep up with the others"
+          summary: "{{ $labels.instance }} is running, but lags behind the other members or reports a problem"
           runbook_url: docs/alerts.md#meshkitmemberbehind
       - alert: MeshkitMemberWithoutVote
         expr: max by (job) (meshkit_members_without_vote) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "A member of {{ $labels.job }} has not finished its repair, joining or removal"
+          summary: "A member of {{ $labels.job }} cannot vote, because its repair, join or removal has not finished"
           runbook_url: docs/alerts.md#meshkitmemberwithoutvote
       - alert: MeshkitLogSlow
         # Only for nodes that write at all: the quantile of an idle node still reflects its startup.
@@ -135,7 +135,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make an entry durable
+          summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync the Raft log (99th percentile)
           runbook_url: docs/alerts.md#meshkitlogslow
 
   - name: meshkit-storage
@@ -153,7 +153,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.member }} has corrupted data in {{ $labels.path }}, and does not serve"
+          summary: "{{ $labels.member }} has corrupted data in {{ $labels.path }}, and has stopped serving requests"
           runbook_url: docs/alerts.md#meshkitdiskcorrupted
       - alert: MeshkitDiskRepaired
         # A repair can be over between two scrapes.
@@ -175,7 +175,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The disk of {{ $labels.instance }} is nearly full; as the leader it refuses writes that add data
+          summary: The disk of {{ $labels.instance }} is nearly full; while this node is the leader, it refuses writes that add data
           runbook_url: docs/alerts.md#meshkitdisklow
       - alert: MeshkitDiskFillsSoon
         # Extrapolates this node's own disk usage, and compares it with the space that this node needs. One or two compactions are
@@ -196,7 +196,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has {{ $value | humanizePercentage }} of the {{ $labels.kind }} records that it can hold"
+          summary: "{{ $labels.job }} has reached {{ $value | humanizePercentage }} of its limit on {{ $labels.kind }} records"
           runbook_url: docs/alerts.md#meshkitrecordsnearlimit
 
   - name: meshkit-shards
@@ -263,7 +263,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The log time of {{ $labels.job }} is {{ $value | humanizeDuration }} ahead
+          summary: The timestamps in the Raft log of {{ $labels.job }} are {{ $value | humanizeDuration }} in the future
           runbook_url: docs/alerts.md#meshkitlogtimeahead
       - alert: MeshkitAdministrationEnds
         expr: min by (job) (meshkit_access_admin_seconds) < 1209600
@@ -328,7 +328,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }} neither writes nor follows, and has {{ $value }} changes that the primary lacks"
+          summary: "{{ $labels.job }} has stopped writes and replication after a forced failover, and has {{ $value }} changes that the new primary lacks"
           runbook_url: docs/alerts.md#meshkitregioninvalidated
       - alert: MeshkitFailoverStuck
         expr: min by (job) (mesh_replication_failing_over) == 1
@@ -342,12 +342,12 @@ groups:
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: The writes of {{ $labels.job }} are still fenced
+          summary: Writes to {{ $labels.job }} are still blocked (fenced) by an operator
           runbook_url: docs/alerts.md#meshkitwritesfenced
       - alert: MeshkitRegionDrift
         expr: min by (job) (mesh_replication_drift) > 0 and on (job) mesh_replication_role{role="primary"} == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} clusters of {{ $labels.job }} contradict the roles of their regions"
+          summary: "{{ $value }} clusters of {{ $labels.job }} are inactive in the primary region or active in a follower region, so traffic may be misrouted"
           runbook_url: docs/alerts.md#meshkitregiondrift

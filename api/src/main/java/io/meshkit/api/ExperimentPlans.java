@@ -25,7 +25,7 @@ public final class ExperimentPlans {
         if (plan.getNodesCount() == 0
                 || plan.getNodesCount() > NODES_MAX
                 || plan.getNodesList().stream().anyMatch(node -> node.length() > NODE_LENGTH_MAX)) {
-            onProblem.accept("nodes", "an experiment needs one to three nodes");
+            onProblem.accept("nodes", "an experiment needs one to three nodes, with IDs of at most 63 characters");
         }
         if (!isWithin(plan.getDuration(), 1_000, 900_000)) {
             onProblem.accept("duration", "the duration must be 1 s to 15 min");
@@ -37,17 +37,17 @@ public final class ExperimentPlans {
         if (fault == ExperimentFault.EXPERIMENT_FAULT_LATENCY
                 ? !isWithin(plan.getDelay(), 1, 10_000)
                 : plan.hasDelay()) {
-            onProblem.accept("delay", "latency needs a delay of 1 ms to 10 s, and no other fault has one");
+            onProblem.accept("delay", "delay must be 1 ms to 10 s for a latency fault, and omitted for other faults");
         }
         if (fault == ExperimentFault.EXPERIMENT_FAULT_LOSS
                 ? plan.getPercent() < 1 || plan.getPercent() > 100
                 : plan.getPercent() != 0) {
-            onProblem.accept("percent", "loss needs a percent of 1 to 100, and no other fault has one");
+            onProblem.accept("percent", "percent must be 1 to 100 for a loss fault, and omitted for other faults");
         }
         if (fault == ExperimentFault.EXPERIMENT_FAULT_TRANSPORT
                 ? !List.of("http3", "http2", "grpc").contains(plan.getTransport())
                 : !plan.getTransport().isEmpty()) {
-            onProblem.accept("transport", "the fault transport needs http3, http2 or grpc, and no other fault has one");
+            onProblem.accept("transport", "transport must be http3, http2 or grpc for a transport fault, and omitted for other faults");
         }
     }
 

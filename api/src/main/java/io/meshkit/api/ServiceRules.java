@@ -50,8 +50,8 @@ public final class ServiceRules {
             return Optional.empty();
         }
         return Optional.of("the name \"" + name + "\" cannot be found through DNS or "
-                + (fitsXds(name) ? "Envoy's routes by host" : "xDS")
-                + ". Use up to 63 letters, digits, - and _, or add such a name with:"
+                + (fitsXds(name) ? "Envoy's host-based routes" : "xDS")
+                + ". Use up to 63 letters, digits, - and _, or create a service with a valid name:"
                 + " omnirelay mesh services put NAME --role ROLE");
     }
 

@@ -69,7 +69,7 @@ public final class CertificateAuthority {
                     Extension.subjectKeyIdentifier, false, utils.createSubjectKeyIdentifier(keys.getPublic()));
             return new CertificateAuthority(new Credential(sign(builder, keys.getPrivate()), keys.getPrivate()), clock);
         } catch (GeneralSecurityException | CertIOException | OperatorCreationException e) {
-            throw new IllegalStateException("cannot make a certificate authority", e);
+            throw new IllegalStateException("failed to create a certificate authority", e);
         }
     }
 
@@ -109,7 +109,7 @@ public final class CertificateAuthority {
             KeyPair keys = newKeys();
             return new Credential(certify(keys.getPublic(), request), keys.getPrivate());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot make a key", e);
+            throw new IllegalStateException("failed to generate a key pair", e);
         }
     }
 

@@ -56,7 +56,7 @@ final class Der {
             }
             return Optional.empty();
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("it ends too early", e);
+            throw new IllegalArgumentException("the DER data ends too early", e);
         }
     }
 

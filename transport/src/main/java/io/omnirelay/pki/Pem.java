@@ -66,10 +66,10 @@ public final class Pem {
                 }
             }
         } catch (CertificateException | IllegalArgumentException e) {
-            throw new CertificateException("A certificate does not parse: " + e.getMessage(), e);
+            throw new CertificateException("failed to parse a certificate: " + e.getMessage(), e);
         }
         if (certificates.isEmpty()) {
-            throw new CertificateException("There is no certificate in the PEM text");
+            throw new CertificateException("there is no certificate in the PEM text");
         }
         return List.copyOf(certificates);
     }
@@ -87,7 +87,7 @@ public final class Pem {
             return (PrivateKey) KeyFactory.getInstance(algorithm).translateKey(key);
         } catch (InvalidKeyException e) {
             throw new GeneralSecurityException(
-                    "The private key is of type " + key.getAlgorithm() + ", but " + algorithm + " is required", e);
+                    "the private key is of type " + key.getAlgorithm() + ", but " + algorithm + " is required", e);
         }
     }
 

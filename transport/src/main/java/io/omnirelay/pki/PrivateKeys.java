@@ -36,24 +36,24 @@ final class PrivateKeys {
                 .orElseThrow(() -> missingKeyError(blocks, file));
         if (key.isEncrypted()) {
             throw new GeneralSecurityException(
-                    "The private key is encrypted. Decrypt it with: openssl pkey -in " + file + " -out decrypted.key");
+                    "the private key is encrypted. Decrypt it with: openssl pkey -in " + file + " -out decrypted.key");
         }
         try {
             return parse(toPkcs8(key, blocks, file), file);
         } catch (IllegalArgumentException e) {
             throw new GeneralSecurityException(
-                    "The private key is damaged: " + e.getMessage() + ". Copy the file from its source again", e);
+                    "the private key is damaged: " + e.getMessage() + ". Copy the file from its source again", e);
         }
     }
 
     private static GeneralSecurityException missingKeyError(List<PemBlock> blocks, String file) {
-        String expected = "There is no private key (PKCS#8, PKCS#1 or SEC1) in PEM format";
+        String expected = "there is no private key (PKCS#8, PKCS#1 or SEC1) in PEM format";
         return new GeneralSecurityException(
                 blocks.isEmpty()
                         ? expected + ". Convert DER with: openssl pkey -inform DER -in " + file
                                 + " -out converted.key; or PKCS#12 with: openssl pkcs12 -nodes -in " + file
                                 + " -out converted.pem"
-                        : expected + ", only " + blocks + ". Name the file that holds the key");
+                        : expected + ", only " + blocks + ". Specify the file that contains the key");
     }
 
     private static byte[] toPkcs8(PemBlock key, List<PemBlock> blocks, String file) throws GeneralSecurityException {
@@ -62,10 +62,10 @@ final class PrivateKeys {
             case "RSA PRIVATE KEY" -> wrap(key.der(), RSA);
             case "EC PRIVATE KEY" -> wrap(key.der(), EC, curve(key, blocks));
             case "OPENSSH PRIVATE KEY" ->
-                throw new GeneralSecurityException("The private key is in OpenSSH format. Convert it in place with:"
+                throw new GeneralSecurityException("the private key is in OpenSSH format. Convert it in place with:"
                         + " ssh-keygen -p -N '' -m PKCS8 -f " + file);
             default ->
-                throw new GeneralSecurityException("The format " + key.label()
+                throw new GeneralSecurityException("the key format " + key.label()
                         + " is not supported. Convert it with: openssl pkey -in " + file + " -out converted.key");
         };
     }
@@ -76,7 +76,7 @@ final class PrivateKeys {
                         .filter(block -> block.label().equals("EC PARAMETERS"))
                         .findFirst()
                         .map(PemBlock::der))
-                .orElseThrow(() -> new IllegalArgumentException("it names no curve"));
+                .orElseThrow(() -> new IllegalArgumentException("its EC parameters are missing"));
     }
 
     /** Wraps the key in a PKCS#8 PrivateKeyInfo (RFC 5208). */
@@ -102,12 +102,12 @@ final class PrivateKeys {
         if (algorithm.length > EC.length
                 && Arrays.equals(algorithm, 0, EC.length, EC, 0, EC.length)
                 && algorithm[EC.length] == Der.SEQUENCE) {
-            throw new GeneralSecurityException("The private key has explicit curve parameters, which TLS does not"
+            throw new GeneralSecurityException("the private key has explicit curve parameters, which TLS does not"
                     + " allow. Convert it with: openssl ec -param_enc named_curve -in " + file
                     + " -out converted.key; then request a new certificate");
         }
         throw new GeneralSecurityException(
-                "The private key is damaged or of an unknown type. Inspect it with: openssl pkey -check -noout -in "
+                "the private key is damaged or of an unknown type. Inspect it with: openssl pkey -check -noout -in "
                         + file);
     }
 }

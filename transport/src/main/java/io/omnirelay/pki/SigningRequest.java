@@ -47,7 +47,7 @@ public record SigningRequest(PublicKey publicKey) {
             PublicKey key = request.getPublicKey();
             checkKeyType(key);
             if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
-                throw new GeneralSecurityException("the request was not signed by its key");
+                throw new GeneralSecurityException("the certificate request was not signed by its key");
             }
             return new SigningRequest(key);
         } catch (IOException
@@ -56,7 +56,7 @@ public record SigningRequest(PublicKey publicKey) {
                 | IllegalArgumentException
                 | IllegalStateException
                 | ClassCastException e) {
-            throw new GeneralSecurityException("the certificate request does not parse", e);
+            throw new GeneralSecurityException("failed to parse the certificate request", e);
         }
     }
 
@@ -69,7 +69,7 @@ public record SigningRequest(PublicKey publicKey) {
             String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
             return BEGIN + "\n" + body + "\n" + END + "\n";
         } catch (OperatorCreationException | IOException e) {
-            throw new IllegalStateException("the key cannot sign", e);
+            throw new IllegalStateException("failed to sign the certificate request with the private key", e);
         }
     }
 
@@ -86,7 +86,7 @@ public record SigningRequest(PublicKey publicKey) {
                 return;
             }
         }
-        throw new GeneralSecurityException("a key of kind " + key.getAlgorithm()
+        throw new GeneralSecurityException("a key of type " + key.getAlgorithm()
                 + (bits == 0 ? "" : " with " + bits + " bits") + " is not supported");
     }
 

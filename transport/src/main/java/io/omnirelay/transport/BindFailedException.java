@@ -11,8 +11,8 @@ public final class BindFailedException extends IOException {
 
     public BindFailedException(String listener, String host, int port, Throwable cause) {
         super(
-                "Cannot listen for " + listener + " on " + host + ":" + port + ": " + reason(cause)
-                        + ". Is another process using the port, or is the host not an address of this machine?",
+                "cannot listen for " + listener + " on " + host + ":" + port + ": " + reason(cause)
+                        + "; check that the port is free and that the address belongs to this machine",
                 cause);
     }
 

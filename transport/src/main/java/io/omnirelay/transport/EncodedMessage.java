@@ -57,7 +57,7 @@ public final class EncodedMessage {
         try {
             return parser.parseFrom(new PartsStream(protobuf));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("an encoded message cannot be read", e);
+            throw new IllegalStateException("failed to parse a pre-encoded protobuf message", e);
         }
     }
 

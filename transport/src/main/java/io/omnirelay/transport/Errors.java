@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * {@link ErrorCode#ofGrpcStatus(int)}. One caused by a failed TLS handshake becomes UNAUTHENTICATED, with a hint.
  */
 public final class Errors {
-    /** Matches the RESOURCE_EXHAUSTED errors that mean an oversized message, for which retrying cannot help. */
+    /**
+     * Matches the RESOURCE_EXHAUSTED errors that mean an oversized message, for which retrying cannot help. grpc-java
+     * and released servers report this only in the text.
+     */
     private static final Pattern TOO_LARGE = Pattern.compile("exceeds (?:maximum size|\\d+ bytes)");
 
     private Errors() {}
@@ -81,7 +84,7 @@ public final class Errors {
             }
         }
         return RegistryException.of(
-                ErrorCode.INTERNAL, "The request failed unexpectedly", "See the node's log", failure);
+                ErrorCode.INTERNAL, "the request failed unexpectedly", "See the node's log for the cause.", failure);
     }
 
     /** Converts a status other than OK, using the error detail in the trailers if there is one. */
@@ -102,7 +105,7 @@ public final class Errors {
                             message == null || message.isEmpty()
                                     ? status.getCode().name()
                                     : message,
-                            code == ErrorCode.LIMIT_EXCEEDED ? "Send less at once" : "")
+                            code == ErrorCode.LIMIT_EXCEEDED ? "Send or request less data in one call." : "")
                     .build();
         }
         return new RegistryException(detail, status.getCause());

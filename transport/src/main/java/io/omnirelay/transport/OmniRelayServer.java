@@ -412,13 +412,13 @@ public final class OmniRelayServer implements AutoCloseable {
                     reason = e.getMessage();
                 }
             }
-            LOG.warn("HTTP/3 is not served, only HTTP/2 and HTTP/1.1: {}", reason);
+            LOG.warn("Failed to start HTTP/3; the HTTPS port serves only HTTP/2 and HTTP/1.1: {}", reason);
             return null;
         }
 
         private static <T> T required(@Nullable T value, String name) {
             if (value == null) {
-                throw new IllegalStateException("OmniRelayServer needs " + name);
+                throw new IllegalStateException("the server's builder requires a call to " + name + "() before start()");
             }
             return value;
         }

@@ -97,7 +97,7 @@ public record Problem(int status, ErrorDetail detail, String instance, String re
                 | IllegalStateException
                 | IllegalArgumentException
                 | UnsupportedOperationException e) {
-            throw new IOException("Not a problem in JSON: " + e.getMessage(), e);
+            throw new IOException("the error response is not a valid JSON problem document: " + e.getMessage(), e);
         }
     }
 

@@ -24,10 +24,10 @@ public record Route(String path, Set<String> methods, Handler handler) {
     public Route {
         methods = Set.copyOf(methods);
         if (!Set.of("GET", "POST").containsAll(methods) || methods.isEmpty()) {
-            throw new IllegalArgumentException("A route's methods must be GET or POST: " + methods);
+            throw new IllegalArgumentException("a route's methods must be GET or POST: " + methods);
         }
         if (!path.startsWith("/")) {
-            throw new IllegalArgumentException("A route's path must start with a slash: " + path);
+            throw new IllegalArgumentException("a route's path must start with a slash: " + path);
         }
     }
 

@@ -22,7 +22,7 @@ public record TlsMaterial(
         @Nullable String trustedCaPem) {
     public TlsMaterial {
         if ((certificateChainPem == null) != (privateKeyPem == null)) {
-            throw new IllegalArgumentException("A certificate and its private key must be given together");
+            throw new IllegalArgumentException("a certificate and its private key must be given together");
         }
     }
 

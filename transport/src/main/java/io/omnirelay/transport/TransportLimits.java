@@ -412,13 +412,13 @@ public final class TransportLimits {
 
         private static void checkRange(String name, long value, long min, long max) {
             if (value < min || value > max) {
-                throw new IllegalArgumentException(name + " must be within [" + min + ", " + max + "], is " + value);
+                throw new IllegalArgumentException(name + " must be within [" + min + ", " + max + "], but is " + value);
             }
         }
 
         private static Duration checkRange(String name, Duration value) {
             if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
-                throw new IllegalArgumentException(name + " must be within [1 ms, 1 day], is " + value);
+                throw new IllegalArgumentException(name + " must be within [1 ms, 1 day], but is " + value);
             }
             return value;
         }

@@ -68,7 +68,7 @@ class Http1Test {
     void uri_tooLong_is414() throws Exception {
         assertThat(exchange(RawHttp.get("/" + "a".repeat(300))))
                 .startsWith("HTTP/1.1 414 ")
-                .contains("uriBytesMax");
+                .contains("path and query exceed");
         assertThat(exchange(RawHttp.get("/" + "a".repeat(100_000)))).startsWith("HTTP/1.1 414 ");
     }
 
@@ -76,7 +76,7 @@ class Http1Test {
     void header_tooLarge_is431() throws Exception {
         assertThat(exchange("GET / HTTP/1.1\r\n" + HOST + "x: " + "a".repeat(2000) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 431 ")
-                .contains("headerBytesMax");
+                .contains("request header exceeds");
     }
 
     @Test
@@ -84,7 +84,7 @@ class Http1Test {
         assertThat(exchange("POST /library/books HTTP/1.1\r\n" + HOST
                         + "Content-Length: 99999999\r\nExpect: 100-continue\r\n\r\n"))
                 .startsWith("HTTP/1.1 413 ")
-                .contains("requestBodyBytesMax");
+                .contains("request body exceeds");
     }
 
     @Test

@@ -150,7 +150,7 @@ class RestErrorsTest {
         library.gate.countDown();
 
         assertThat(third.statusCode()).isEqualTo(429);
-        assertThat(third.body()).contains("requestsInFlightMax").contains("\"applied\":\"no\"");
+        assertThat(third.body()).contains("limits.requests-in-flight-max").contains("\"applied\":\"no\"");
         assertThat(first.get(30, SECONDS).body()).contains("waited");
         assertThat(second.get(30, SECONDS).body()).contains("waited");
         Await.until(() -> behave("{}").statusCode() == 200);

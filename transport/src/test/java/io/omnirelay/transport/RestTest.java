@@ -128,9 +128,9 @@ class RestTest {
             /library/books?pageSize=many         | must be an integer
             /library/books?pageSize=1&page.size=2| is given twice
             /library/books?lent=yes              | must be true or false
-            /library/books?search=%ZZ            | broken percent escape
+            /library/books?search=%ZZ            | invalid percent escape
             /library/books?search=%FF            | not UTF-8
-            /library/books/b1?id=b2              | Unknown query parameter
+            /library/books/b1?id=b2              | unknown query parameter
             """)
     void query_wrong_saysWhat(String path, String reason) throws Exception {
         HttpResponse<String> response = RawHttp.parse(RawHttp.exchange(library.server.httpsPort(), RawHttp.get(path)));
@@ -224,7 +224,7 @@ class RestTest {
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.headers().firstValue("content-type")).hasValue("application/problem+json");
         assertThat(response.body())
-                .contains("Line 1, column 10")
+                .contains("line 1, column 10")
                 .contains("Did you mean \\\"title\\\"?")
                 .contains("\"field\":\"book.titel\"")
                 .contains("\"instance\":\"/library/books\"");

@@ -131,7 +131,7 @@ class ServerLifecycleTest {
             try (SSLSocket first = RawHttp.connect(port);
                     SSLSocket second = RawHttp.connect(port)) {
                 assertThatThrownBy(() -> RawHttp.connect(port)).isInstanceOf(java.io.IOException.class);
-                assertThat(library.connections).anyMatch(event -> event.contains("connectionsMax"));
+                assertThat(library.connections).anyMatch(event -> event.contains("limits.connections-max"));
                 first.close();
                 Await.until(() -> {
                     try (SSLSocket next = RawHttp.connect(port)) {

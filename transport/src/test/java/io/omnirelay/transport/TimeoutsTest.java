@@ -85,7 +85,7 @@ class TimeoutsTest {
                 }
             });
 
-            assertThat(RawHttp.readAll(socket)).startsWith("HTTP/1.1 408 ").contains("headerTimeout");
+            assertThat(RawHttp.readAll(socket)).startsWith("HTTP/1.1 408 ").contains("header did not arrive within");
             answered.countDown();
             trickle.join();
         }
@@ -99,7 +99,7 @@ class TimeoutsTest {
                             library.server.httpsPort(),
                             "POST /library/books HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n{"))
                     .startsWith("HTTP/1.1 408 ")
-                    .contains("bodyTimeout");
+                    .contains("body did not arrive within");
 
             CompletableFuture<HttpResponse<String>> response = client.sendAsync(
                     HttpRequest.newBuilder(uri(library, "/library/books/b1"))

@@ -92,11 +92,11 @@ public final class ConfigTrees {
                 ? RegistryException.of(
                         ErrorCode.LIMIT_EXCEEDED,
                         name + " exceeds a limit of the format " + format + ": " + problem.getMessage(),
-                        "Simplify or split it, or store it with the format text, which is not parsed.")
+                        "Simplify or split it, or store it in the format \"text\", which is not parsed.")
                 : RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         name + " is not valid in the format " + format + ": " + problem.getMessage(),
-                        "Correct it, or store it unchanged with the format text, which has no checks or keys.");
+                        "Correct it, or store it unchanged in the format \"text\", which is not parsed.");
     }
 
     private static JsonObject toJson(Struct struct) {

@@ -91,7 +91,7 @@ final class PropertiesTrees {
         }
         if (pathChars.get() > TextLimits.PATH_CHARS_MAX) {
             throw new ExceededException(
-                    "the full keys of all values have more than " + TextLimits.PATH_CHARS_MAX + " characters");
+                    "the key paths of all values add up to more than " + TextLimits.PATH_CHARS_MAX + " characters");
         }
     }
 

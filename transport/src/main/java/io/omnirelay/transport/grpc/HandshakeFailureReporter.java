@@ -17,7 +17,7 @@ import io.omnirelay.transport.tls.TlsFailures;
 @Sharable
 final class HandshakeFailureReporter extends ChannelInboundHandlerAdapter {
     private static final String PLAIN_HTTP_MESSAGE =
-            "This port speaks gRPC with TLS, and plain HTTP was sent: REST is served at https:// on the HTTPS port";
+            "A plain HTTP request was sent to the gRPC port. For REST, use https:// and the HTTPS port.";
 
     private final ChannelInboundHandlerAdapter handshakeObserver = new HandshakeObserver();
     private final TransportEvents events;

@@ -27,7 +27,7 @@ import javax.net.ssl.SSLSession;
 public final class HttpsListener {
     private static final int BACKLOG = 1024;
     private static final String PLAIN_HTTP_MESSAGE =
-            "This port speaks HTTPS, and plain HTTP was sent: begin the address with https:// instead of http://";
+            "A plain HTTP request was sent to the HTTPS port. Use https:// instead of http://";
     private static final Duration FORCE_CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final Channel server;

@@ -12,8 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * slot is rejected as OVERLOADED. Thread-safe.
  */
 public final class InFlight {
-    private static final long RETRY_MS = 1_000;
-
     private final int max;
     private final AtomicInteger count = new AtomicInteger();
 
@@ -65,10 +63,6 @@ public final class InFlight {
 
     /** Returns the error for a request that got no slot. */
     public static RegistryException overloaded(String message) {
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.OVERLOADED, message, "try again after the delay, with fewer requests at a time")
-                .setApplied(Applied.APPLIED_NO)
-                .setRetryDelay(RegistryException.millis(RETRY_MS))
-                .build());
+        return HttpErrors.overloaded(message);
     }
 }

@@ -121,14 +121,13 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
         if (content.decoderResult().isFailure()) {
             reject(
                     currentExchange,
-                    RequestChecks.badRequest("The body is malformed: "
-                            + RequestChecks.messageOf(content.decoderResult().cause())));
+                    HttpErrors.malformedBody(content.decoderResult().cause()));
             return;
         }
         ByteBuf bytes = content.content();
         int length = bytes.readableBytes();
         if ((long) bodyBytes + length > limits.requestBodyBytesMax()) {
-            reject(currentExchange, RequestChecks.bodyTooLarge(limits));
+            reject(currentExchange, HttpErrors.bodyTooLarge(limits));
             return;
         }
         if (currentExchange.ended().isDone()) {
@@ -138,7 +137,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
         if (bodyBytes + length > buffer.length) {
             int capacity = Math.max(bodyBytes + length, Math.min(bodyBytesMax, buffer.length * 2));
             if (!reserveBodyMemory(currentExchange, buffer.length, capacity)) {
-                reject(currentExchange, RequestChecks.overloaded());
+                reject(currentExchange, HttpErrors.noRequestMemory());
                 return;
             }
             buffer = Arrays.copyOf(buffer, capacity);
@@ -167,7 +166,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     /** Called when the server reclaims the exchange's memory for other connections. */
     private void onEvicted(NettyExchange evictedExchange) {
         if (evictedExchange == exchange && body != null) {
-            reject(evictedExchange, RequestChecks.overloaded());
+            reject(evictedExchange, HttpErrors.noRequestMemory());
         }
         // This has no effect if the error response has already been written.
         evictedExchange.abort();
@@ -182,7 +181,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
 
     private void onBodyTimeout(NettyExchange currentExchange) {
         if (body != null && currentExchange == exchange) {
-            reject(currentExchange, RequestChecks.bodyTimedOut(limits));
+            reject(currentExchange, HttpErrors.bodyTimedOut(limits));
         }
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks an HTTP request's line and headers against the protocol and the {@link TransportLimits} before the request is
- * routed, and creates the error responses for requests that are rejected at this level.
+ * routed.
  */
 final class RequestChecks {
     private RequestChecks() {}
@@ -31,18 +31,18 @@ final class RequestChecks {
         if (request.decoderResult().isFailure()) {
             Throwable cause = request.decoderResult().cause();
             if (cause instanceof TooLongHttpLineException) {
-                return uriTooLong(limits);
+                return HttpErrors.uriTooLong(limits);
             }
             if (cause instanceof TooLongHttpHeaderException) {
-                return headerTooLarge(limits);
+                return HttpErrors.headerTooLarge(limits);
             }
-            return badRequest("The request is malformed: " + messageOf(cause));
+            return HttpErrors.malformedRequest(cause);
         }
         if (head.target().length() > limits.uriBytesMax()) {
-            return uriTooLong(limits);
+            return HttpErrors.uriTooLong(limits);
         }
         if (headerBytes(request.headers()) > limits.headerBytesMax()) {
-            return headerTooLarge(limits);
+            return HttpErrors.headerTooLarge(limits);
         }
         if (head.connection().protocol() == Protocol.HTTP_1_1) {
             Problem problem = checkHttp1(request);
@@ -51,14 +51,14 @@ final class RequestChecks {
             }
         }
         if (!head.target().startsWith("/") && !head.target().equals("*")) {
-            return badRequest("The request target must be a path");
+            return HttpErrors.targetNotAPath();
         }
         String expect = request.headers().get(HttpHeaderNames.EXPECT);
         if (expect != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expect)) {
-            return problem(417, ErrorCode.INVALID_REQUEST, "Only \"100-continue\" can be expected", "");
+            return HttpErrors.unsupportedExpectation();
         }
         if (HttpUtil.getContentLength(request, -1L) > limits.requestBodyBytesMax()) {
-            return bodyTooLarge(limits);
+            return HttpErrors.bodyTooLarge(limits);
         }
         return null;
     }
@@ -66,16 +66,16 @@ final class RequestChecks {
     private static @Nullable Problem checkHttp1(HttpRequest request) {
         HttpVersion version = request.protocolVersion();
         if (version.majorVersion() != 1 || version.minorVersion() > 1) {
-            return problem(505, ErrorCode.INVALID_REQUEST, "HTTP/1.1 and HTTP/2 are served", "");
+            return HttpErrors.unsupportedVersion(version);
         }
         List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
         if (hosts.size() > 1 || (hosts.isEmpty() && version.minorVersion() == 1)) {
-            return badRequest("Exactly one Host header is required");
+            return HttpErrors.wrongHostCount(hosts.size());
         }
         List<String> encodings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
         if (!encodings.isEmpty()
                 && !(encodings.size() == 1 && HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encodings.get(0)))) {
-            return badRequest("The only Transfer-Encoding that is served is \"chunked\"");
+            return HttpErrors.unsupportedTransferEncoding();
         }
         return null;
     }
@@ -87,71 +87,6 @@ final class RequestChecks {
         }
         int pathStart = uri.indexOf('/', uri.indexOf("://") + 3);
         return pathStart < 0 ? "/" : uri.substring(pathStart);
-    }
-
-    static Problem badRequest(String message) {
-        return problem(400, ErrorCode.INVALID_REQUEST, message, "");
-    }
-
-    static Problem bodyTooLarge(TransportLimits limits) {
-        return problem(
-                413,
-                ErrorCode.LIMIT_EXCEEDED,
-                "The request body exceeds " + limits.requestBodyBytesMax() + " bytes (requestBodyBytesMax)",
-                "Send less at once");
-    }
-
-    static Problem bodyTimedOut(TransportLimits limits) {
-        return problem(
-                408,
-                ErrorCode.INVALID_REQUEST,
-                "The request body did not arrive within " + limits.bodyTimeout().toMillis() + " ms (bodyTimeout)",
-                "");
-    }
-
-    static Problem headerTimedOut(TransportLimits limits) {
-        return problem(
-                408,
-                ErrorCode.INVALID_REQUEST,
-                "The request header did not arrive within "
-                        + limits.headerTimeout().toMillis() + " ms (headerTimeout)",
-                "");
-    }
-
-    static Problem overloaded() {
-        return new Problem(
-                429,
-                RegistryException.detail(ErrorCode.OVERLOADED, AbstractCall.NO_REQUEST_MEMORY, "Try again later")
-                        .setApplied(Applied.APPLIED_NO)
-                        .setRetryDelay(RegistryException.millis(1000))
-                        .build(),
-                "",
-                "");
-    }
-
-    static String messageOf(@Nullable Throwable cause) {
-        String message = cause == null ? null : cause.getMessage();
-        return message == null ? "unknown reason" : message;
-    }
-
-    private static Problem uriTooLong(TransportLimits limits) {
-        return problem(
-                414,
-                ErrorCode.LIMIT_EXCEEDED,
-                "Path and query exceed " + limits.uriBytesMax() + " bytes (uriBytesMax)",
-                "");
-    }
-
-    private static Problem headerTooLarge(TransportLimits limits) {
-        return problem(
-                431,
-                ErrorCode.LIMIT_EXCEEDED,
-                "The request header exceeds " + limits.headerBytesMax() + " bytes (headerBytesMax)",
-                "");
-    }
-
-    private static Problem problem(int status, ErrorCode code, String message, String hint) {
-        return Problem.of(status, code, message, hint);
     }
 
     private static long headerBytes(HttpHeaders headers) {

@@ -85,7 +85,7 @@ public final class Http3Listener {
             return null;
         }
         Throwable cause = Quic.unavailabilityCause();
-        return "the native QUIC library does not load: " + (cause == null ? "unknown reason" : cause.getMessage());
+        return "the native QUIC library failed to load: " + (cause == null ? "unknown reason" : cause.getMessage());
     }
 
     /**
@@ -105,7 +105,7 @@ public final class Http3Listener {
             TransportEvents events,
             RequestStreams streams)
             throws BindFailedException {
-        ConnectionTable table = loops.connections(limits, events).part(limits.connectionsMax(), "connectionsMax");
+        ConnectionTable table = loops.connections(limits, events).part(limits.connectionsMax(), "limits.connections-max");
         Http3Listener listener = new Http3Listener(limits, options, events, streams, table);
         SegmentedWrites segmentedWrites =
                 new SegmentedWrites(Epoll.isAvailable() && EpollDatagramChannel.isSegmentedDatagramPacketSupported());

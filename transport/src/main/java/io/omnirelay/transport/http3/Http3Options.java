@@ -38,7 +38,7 @@ public record Http3Options(
 
     private static void checkRange(String name, int value, int min, int max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(name + " must be within [" + min + ", " + max + "], is " + value);
+            throw new IllegalArgumentException(name + " must be within [" + min + ", " + max + "], but is " + value);
         }
     }
 }

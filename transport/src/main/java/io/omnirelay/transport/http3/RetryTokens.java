@@ -80,7 +80,7 @@ final class RetryTokens implements QuicTokenHandler {
             mac.update(address.getAddress().getAddress());
             return Arrays.copyOf(mac.doFinal(id), MAC_BYTES);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Every JDK has " + ALGORITHM, e);
+            throw new IllegalStateException("this Java runtime does not support " + ALGORITHM, e);
         }
     }
 

@@ -50,7 +50,7 @@ final class SegmentedWrites extends ChannelOutboundHandlerAdapter implements Seg
             if (enabled && !writeFuture.isSuccess() && ctx.channel().isOpen()) {
                 enabled = false;
                 LOG.info(
-                        "a segmented UDP write failed; HTTP/3 sends its packets one by one from now on:" + " {}",
+                        "UDP segmentation offload (GSO) failed; HTTP/3 now sends packets one by one:" + " {}",
                         String.valueOf(writeFuture.cause()));
             }
         });

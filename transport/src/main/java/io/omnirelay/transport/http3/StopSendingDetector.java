@@ -66,8 +66,8 @@ final class StopSendingDetector {
             return capacityMethod;
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn(
-                    "This Netty version does not report STOP_SENDING; cancelled HTTP/3 requests run to their"
-                            + " deadline",
+                    "This Netty version does not report STOP_SENDING; cancelled HTTP/3 requests keep"
+                + " running until their deadline",
                     e);
             return null;
         }

@@ -21,7 +21,7 @@ public final class BinaryHeaders {
 
         @Override
         public String parseStream(InputStream stream) {
-            throw new IllegalStateException("This marshaller is used only to add values.");
+            throw new IllegalStateException("this metadata marshaller can only write values");
         }
     };
 

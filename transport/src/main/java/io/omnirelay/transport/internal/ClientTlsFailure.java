@@ -16,27 +16,27 @@ import org.jspecify.annotations.Nullable;
  */
 public enum ClientTlsFailure {
     CERTIFICATE_MISSING(
-            "The server requires a client certificate",
-            "Give the client a certificate and its key; a certificate that none of the server's CAs has signed is not"
-                    + " sent"),
-    CERTIFICATE_EXPIRED("The server says that the client certificate has expired", "Renew the client certificate"),
+            "the server requires a client certificate",
+            "Configure a client certificate and its key. The certificate is sent only if the server trusts its CA."),
+    CERTIFICATE_EXPIRED("the server says that the client certificate has expired", "Renew the client certificate."),
     CERTIFICATE_REFUSED(
-            "The server does not accept the client certificate",
-            "Use one that the server's client CA has signed, and that is valid now"),
-    SERVER_EXPIRED("The server's certificate is not valid now", "Renew it there; check this machine's clock"),
+            "the server does not accept the client certificate",
+            "Use a currently valid certificate that is signed by the server's client CA."),
+    SERVER_EXPIRED("the server's certificate has expired or is not yet valid", "Renew the server's certificate, or correct this machine's clock."),
     SERVER_UNKNOWN_CA(
-            "No trusted CA has signed the server's certificate", "Check that the client's CA file is the server's"),
+            "no trusted CA has signed the server's certificate", "Check that the client's CA file contains the CA of the server's certificate."),
     SERVER_NAME_MISMATCH(
-            "The server's certificate was issued for another name",
-            "Connect under a name in the certificate, or have the name added to it"),
+            "the server's certificate was issued for another host name",
+            "Connect with a host name that the certificate lists, or reissue it with this name."),
     /** Used for QUIC, which does not report why the verification failed. */
     SERVER_UNVERIFIED(
-            "The server's certificate failed verification: it is from another CA, for another name, or not valid now",
-            "Check the client's CA file, the name under which it connects, and both clocks"),
+            "the server's certificate failed verification: it is from an untrusted CA, is for"
+                + " another host name, has expired or is not yet valid",
+            "Check the client's CA file, the host name of the endpoint, and the clocks of both machines."),
 
-    NO_TLS("The server does not speak TLS on this port", "Check the port of the endpoint"),
+    NO_TLS("the server does not use TLS on this port", "Check the port of the endpoint."),
     TLS_VERSION(
-            "The other side does not support TLS 1.3", "Only TLS 1.3 is supported; check the port of the endpoint");
+            "the server does not support TLS 1.3", "Only TLS 1.3 is supported; check the port of the endpoint.");
 
     private final String message;
     private final String hint;

@@ -15,7 +15,7 @@ public final class DeterministicBytes {
         try {
             message.writeTo(out);
         } catch (IOException e) {
-            throw new IllegalStateException("writing to an array of the right size", e);
+            throw new IllegalStateException("failed to serialize a protobuf message", e);
         }
         out.checkNoSpaceLeft();
         return bytes;

@@ -25,7 +25,7 @@ public final class KeyTypes {
         String type = type(key);
         return SUPPORTED.contains(type)
                 ? Optional.empty()
-                : Optional.of("The private key is of type " + type + ", but only RSA, EC P-256 and EC P-384 work with"
+                : Optional.of("the private key is of type " + type + ", but only RSA, EC P-256 and EC P-384 work with"
                         + " all clients and between members. A key cannot be converted to another type, so request a"
                         + " certificate for a new one: openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256"
                         + " -out new.key");

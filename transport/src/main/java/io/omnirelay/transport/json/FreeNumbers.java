@@ -22,7 +22,7 @@ public final class FreeNumbers {
      */
     public static double parse(String text) {
         if (text.length() > CHARS_MAX) {
-            throw new IllegalArgumentException("has too many digits for a number: give it as text, in quotes");
+            throw new IllegalArgumentException("has too many digits for a number; put it in quotes to store it as a string");
         }
         double number = Double.parseDouble(text);
         if (Double.isInfinite(number)) {
@@ -32,7 +32,7 @@ public final class FreeNumbers {
         boolean preserved = number == 0 || isPreserved(new BigDecimal(text), number);
         if (!preserved) {
             throw new IllegalArgumentException(
-                    "would become " + BigDecimal.valueOf(number).toPlainString() + ": give it as text, in quotes");
+                    "would be rounded to " + BigDecimal.valueOf(number).toPlainString() + "; put it in quotes to store it as a string");
         }
         return number;
     }

@@ -64,11 +64,11 @@ final class JsonReader {
     /** Parses the document. Mentioned fields are recorded under {@code maskPrefix}, unless that is null. */
     private void read(Message.Builder builder, @Nullable String maskPrefix) {
         if (!UnsafeByteOperations.unsafeWrap(source).isValidUtf8()) {
-            throw invalidRequest("The JSON text is not valid UTF-8", "");
+            throw invalidRequest("the JSON text is not valid UTF-8", "");
         }
         try (JsonParser json = ProtoJson.FACTORY.createParser(new String(source, StandardCharsets.UTF_8))) {
             if (json.nextToken() == null) {
-                throw invalidRequest("The JSON text is empty", "");
+                throw invalidRequest("the JSON text is empty", "");
             }
             readMessage(json, builder, maskPrefix);
             if (json.nextToken() != null) {
@@ -77,7 +77,7 @@ final class JsonReader {
         } catch (JsonProcessingException e) {
             throw invalidRequest(describeSyntaxError(e), "");
         } catch (IOException e) {
-            throw invalidRequest("The JSON text cannot be read: " + e.getMessage(), "");
+            throw invalidRequest("the JSON text cannot be read: " + e.getMessage(), "");
         }
     }
 
@@ -182,7 +182,7 @@ final class JsonReader {
             }
             if (json.nextToken() == JsonToken.VALUE_NULL && !acceptsNull(valueField)) {
                 if (patchPrefix == null) {
-                    throw parseError(json, "a value must not be null", "In a merge patch, null removes a value");
+                    throw parseError(json, "a value must not be null", "To remove a value with null, send a JSON merge patch.");
                 }
                 path.setLength(previousPathLength);
                 continue;
@@ -229,7 +229,7 @@ final class JsonReader {
                 if (!Character.isHighSurrogate(c)
                         || i + 1 == text.length()
                         || !Character.isLowSurrogate(text.charAt(i + 1))) {
-                    throw parseError(json, "holds an unpaired surrogate", "");
+                    throw parseError(json, "the string contains an unpaired surrogate, which is not valid Unicode", "");
                 }
                 i++;
             }
@@ -283,12 +283,12 @@ final class JsonReader {
     }
 
     private static String positionPrefix(JsonLocation location) {
-        return "Line " + location.getLineNr() + ", column " + location.getColumnNr() + ": ";
+        return "line " + location.getLineNr() + ", column " + location.getColumnNr() + ": ";
     }
 
     private static String describeSyntaxError(JsonProcessingException e) {
         String message = String.valueOf(e.getOriginalMessage());
-        return e.getLocation() == null ? "Malformed JSON: " + message : positionPrefix(e.getLocation()) + message;
+        return e.getLocation() == null ? "malformed JSON: " + message : positionPrefix(e.getLocation()) + message;
     }
 
     private static String joinFieldNames(OneofDescriptor oneof) {

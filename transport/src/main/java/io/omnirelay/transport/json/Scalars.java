@@ -130,7 +130,7 @@ public final class Scalars {
             case DOUBLE, FLOAT -> "a number";
             case BOOL -> "true or false";
             case STRING -> "a string";
-            case BYTES -> "a string of base64";
+            case BYTES -> "a base64 string";
             case ENUM ->
                 "one of " + String.join(", ", EnumNames.of(field.getEnumType()).choices());
             case MESSAGE, GROUP -> "an object";
@@ -178,6 +178,6 @@ public final class Scalars {
 
     private static IllegalArgumentException invalidValue(FieldDescriptor field, String text) {
         String truncatedText = text.length() <= 64 ? text : text.substring(0, 64) + "…";
-        return new IllegalArgumentException("must be " + describe(field) + ", is \"" + truncatedText + "\"");
+        return new IllegalArgumentException("must be " + describe(field) + ", but is \"" + truncatedText + "\"");
     }
 }

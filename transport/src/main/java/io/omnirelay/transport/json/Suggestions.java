@@ -18,7 +18,7 @@ public final class Suggestions {
         }
         return candidates.isEmpty() || candidates.size() > LISTED_MAX
                 ? ""
-                : "Known: " + String.join(", ", candidates.stream().sorted().toList());
+                : "Use one of: " + String.join(", ", candidates.stream().sorted().toList()) + ".";
     }
 
     /** Returns the candidate that was probably meant, if any is similar enough. */

@@ -46,7 +46,7 @@ public final class WellKnownReader {
                 builder.setField(field, reader.readScalar(json, field));
             }
             case ANY -> readAny(json, builder, reader);
-            case NONE -> throw new IllegalStateException("Not a well-known type: " + builder.getDescriptorForType());
+            case NONE -> throw new IllegalStateException("not a well-known type: " + builder.getDescriptorForType());
         }
     }
 
@@ -66,7 +66,7 @@ public final class WellKnownReader {
                 FieldDescriptor field = builder.getDescriptorForType().findFieldByNumber(1);
                 builder.setField(field, Scalars.ofText(field, text));
             }
-            default -> throw new IllegalArgumentException("cannot be given as text");
+            default -> throw new IllegalArgumentException("is a structured field, and cannot be set from a string");
         }
     }
 
@@ -153,7 +153,7 @@ public final class WellKnownReader {
             int number = switch (name) {
                 case "@type" -> 1;
                 case "value" -> 2;
-                default -> throw new IllegalArgumentException("must have the members @type and value only");
+                default -> throw new IllegalArgumentException("must have only the fields @type and value");
             };
             json.nextToken();
             FieldDescriptor field = builder.getDescriptorForType().findFieldByNumber(number);
@@ -169,7 +169,7 @@ public final class WellKnownReader {
         try {
             return builder.getDefaultInstanceForType().getParserForType().parseFrom(generated.toByteString());
         } catch (IOException e) {
-            throw new IllegalStateException("A well-known type differs from its own definition", e);
+            throw new IllegalStateException("failed to convert a well-known protobuf type", e);
         }
     }
 }

@@ -18,7 +18,8 @@ final class ConditionalGetComponents {
                 .with("in", "header")
                 .with(
                         "description",
-                        "Entity tags of what the caller has already, joined by commas. If one is current, the answer is 304.")
+                        "The ETags that the caller has cached, separated by commas. If one is current, the"
+                + " status is 304.")
                 .with("schema", Mapping.of("type", "string"));
     }
 
@@ -27,7 +28,7 @@ final class ConditionalGetComponents {
     }
 
     static Mapping response() {
-        return Mapping.of("description", "The caller has the current state already.");
+        return Mapping.of("description", "The caller's cached copy is current.");
     }
 
     static Mapping responseReference() {

@@ -33,9 +33,9 @@ public final class OpenApi {
             goes by its path in the request: `read.level`, `options.requestId`.
             - Header `x-meshkit-timeout` (`5s`, `250ms`) says how long the caller waits for the answer.
             - An error is `application/problem+json` and says whether the mutation was applied.
-            - `x-required-scope` names the scope that a caller must hold, `x-verb-kind` how the verb is answered: \
-            `read` at the consistency asked for, `mutation` through the replicated log, `node` by the node that is \
-            asked.
+            - `x-required-scope` names the scope that a caller must hold, `x-verb-kind` how the call is served: \
+            `read` at the requested consistency, `mutation` through the replicated log, `node` by the node that \
+            receives it.
             """;
 
     private final Comments comments;
@@ -101,13 +101,13 @@ public final class OpenApi {
 
     private void addOperation(RpcEndpoint binding) {
         if (!operationIds.add(binding.operationId())) {
-            throw new IllegalArgumentException("Two RPCs would share the operationId " + binding.operationId());
+            throw new IllegalArgumentException("two RPCs would share the operationId " + binding.operationId());
         }
         List<String> names = pathNames.computeIfAbsent(binding.pathWithoutNames(), unused -> binding.variableNames());
         String path = binding.path(names);
         Map<String, Object> pathItem = paths.computeIfAbsent(path, unused -> new Mapping());
         if (pathItem.putIfAbsent(binding.method(), operations.buildOperation(binding, names)) != null) {
-            throw new IllegalArgumentException("Bound twice: " + binding.method() + " " + path + ", again by "
+            throw new IllegalArgumentException("duplicate route " + binding.method() + " " + path + ", also bound by "
                     + binding.rpc().getFullName());
         }
     }
@@ -126,7 +126,7 @@ public final class OpenApi {
         Map<String, Object> allSchemas = new TreeMap<>(schemas.all());
         allSchemas.put(ProblemComponents.NAME, ProblemComponents.schema());
         Mapping mutualTls =
-                Mapping.of("type", "mutualTLS").with("description", "A client certificate that names the caller.");
+                Mapping.of("type", "mutualTLS").with("description", "A client certificate that identifies the caller.");
         Mapping bearer = Mapping.of("type", "http")
                 .with("scheme", "bearer")
                 .with("description", "A token in the Authorization header.");

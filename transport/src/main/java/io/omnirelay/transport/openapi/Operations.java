@@ -156,7 +156,7 @@ final class Operations {
         FieldPath bodyField = endpoint.http().bodyField();
         if (bodyField == null) {
             if (!pathNames.isEmpty()) {
-                body.put("description", "What the path gives may be left out; if it is there, it must agree.");
+                body.put("description", "Fields that are in the path can be omitted. If present, they must match the path.");
             }
             body.put("content", content(request, schemas.schemaOf(request)));
             return body;
@@ -179,7 +179,8 @@ final class Operations {
             Mapping events = Mapping.of("type", "string")
                     .with(
                             "description",
-                            "Server-sent events; the data of each is one JSON document. A failure after the first is an event named"
+                            "Server-sent events; the data of each is one JSON document. A failure after the"
+                + " first is an event named"
                                     + " `error` whose data is a problem.")
                     .with("contentMediaType", JSON)
                     .with("contentSchema", schema);

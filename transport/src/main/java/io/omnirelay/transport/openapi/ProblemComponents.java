@@ -26,7 +26,7 @@ final class ProblemComponents {
     }
 
     static Mapping schema() {
-        Mapping type = string("Names the code: /problems/no-leader.").with("format", "uri-reference");
+        Mapping type = string("The error code as a URI, such as /problems/no-leader.").with("format", "uri-reference");
         Mapping code = string("The code, with the HTTP status that carries it:\n\n" + formatCodeList())
                 .with("enum", List.of(ErrorCode.values()));
         Mapping applied = string("Whether the mutation was applied. After `unknown`, retry with the same"
@@ -42,15 +42,15 @@ final class ProblemComponents {
                 .with("currentRevision", int64("The record's or the registry's revision, where it helps."))
                 .with(
                         "lowWatermarkRevision",
-                        int64("With `COMPACTED`: the oldest revision that can still be followed from."))
+                        int64("With `COMPACTED`: the oldest revision from which a watch can start."))
                 .with("retryDelayMs", int64("When to try again, if that can help."))
-                .with("leaderHint", string("The id of the node that leads, if another one is known to."))
+                .with("leaderHint", string("The ID of the leader, if it is known and is another node."))
                 .with("field", string("The field of the request at fault, in JSON notation."))
                 .with("primary", primaryRegionSchema())
                 .with("requestId", string("The idempotency key of the mutation."))
                 .with("instance", string("The path of the request.").with("format", "uri-reference"));
         return Mapping.of("type", "object")
-                .with("description", "An error (RFC 9457). Members that say nothing are left out.")
+                .with("description", "An error (RFC 9457). Empty fields are omitted.")
                 .with("required", List.of("type", "title", "status", "code", "applied"))
                 .with("properties", properties);
     }
@@ -60,18 +60,16 @@ final class ProblemComponents {
      * others use this member to redirect the client to it.
      */
     private static Mapping primaryRegionSchema() {
-        Mapping node = Mapping.of("node", string("Its id within the region."))
-                .with("host", string("Its name or address."))
+        Mapping node = Mapping.of("node", string("The node's ID within the region."))
+                .with("host", string("The node's host name or address."))
                 .with("httpsPort", integer("int32"))
                 .with("grpcPort", integer("int32"));
         Mapping wholeRegistry =
                 Mapping.of("type", "boolean").with("description", "All kinds and namespaces are replicated.");
-        // The ids of the leases in the request that the primary region holds.
         Mapping leaseIds = containerSchema("array", "items", integer("int64"))
-                .with("description", "Those of the request's leases that it holds.");
-        // "It" in these descriptions is the primary region. Its epoch increases with each failover.
-        Mapping primary = Mapping.of("region", string("Its name."))
-                .with("epoch", int64("A greater one is newer."))
+                .with("description", "The IDs of the request's leases that the primary region holds.");
+        Mapping primary = Mapping.of("region", string("The name of the primary region."))
+                .with("epoch", int64("The region's epoch, which increases with each failover."))
                 .with("nodes", containerSchema("array", "items", containerSchema("object", "properties", node)))
                 .with("wholeRegistry", wholeRegistry)
                 .with("leaseIds", leaseIds);

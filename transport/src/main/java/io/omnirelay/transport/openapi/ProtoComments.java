@@ -50,7 +50,7 @@ public final class ProtoComments {
     public static Map<String, String> contract() {
         try (InputStream descriptorSet = ProtoComments.class.getClassLoader().getResourceAsStream(RESOURCE)) {
             if (descriptorSet == null) {
-                throw new FileNotFoundException("Not on the class path: " + RESOURCE);
+                throw new FileNotFoundException("resource not found on the class path: " + RESOURCE);
             }
             return read(descriptorSet);
         } catch (IOException e) {

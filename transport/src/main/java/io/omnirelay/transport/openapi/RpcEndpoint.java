@@ -56,7 +56,7 @@ record RpcEndpoint(MethodDescriptor rpc, int index, HttpBinding http) {
             // A "rest" variable matches all remaining segments of the path.
             if (segment.rest()) {
                 throw new IllegalArgumentException(
-                        "Not expressible as an OpenAPI path: " + http.path().text());
+                        "the path template cannot be expressed in OpenAPI: " + http.path().text());
             }
             path.append('/').append(segment.variable() ? "{" + name.next() + "}" : segment.name());
         }

@@ -17,10 +17,10 @@ final class WellKnownSchemas {
     static @Nullable Mapping of(Descriptor type) {
         return switch (WellKnown.of(type)) {
             case NONE -> null;
-            case TIMESTAMP -> stringSchema("A time as RFC 3339 has it, in UTC.", "date-time", "2026-01-31T12:00:00Z");
+            case TIMESTAMP -> stringSchema("An RFC 3339 time in UTC.", "date-time", "2026-01-31T12:00:00Z");
             case DURATION ->
                 stringSchema(
-                        "Seconds with a fraction and an s. Accepted, too: whole ms, m and h, such as 250ms.",
+                        "Seconds with the suffix s. Requests can also use whole ms, m and h, such as 250ms.",
                         "",
                         "1.5s");
             case FIELD_MASK -> stringSchema("Fields in JSON notation, joined by commas.", "", "region,meta.labels");

@@ -71,7 +71,7 @@ public final class Categories {
     public Categories with(Category category) {
         Categories copy = new Categories(byName);
         if (copy.byName.putIfAbsent(category.name(), category) != null) {
-            throw new IllegalArgumentException("category " + category.name() + " exists");
+            throw new IllegalArgumentException("category " + category.name() + " already exists");
         }
         return copy;
     }

@@ -26,6 +26,6 @@ public record Finding(Severity severity, String rule, String subject, String mes
 
     @Override
     public String toString() {
-        return subject + ": " + message + " (" + rule + ")" + (hint.isEmpty() ? "" : "; " + hint);
+        return subject + ": " + message + " (" + rule + ")" + (hint.isEmpty() ? "" : ". " + hint);
     }
 }

@@ -120,14 +120,7 @@ public final class PolicyEvaluator {
         allowedByCategory.put(category.name(), new Allowed(transports, encodings));
         int preferredWays = Way.maskOf(category.preferredTransports(), category.preferredEncodings());
         if ((Way.maskOf(transports, encodings) & preferredWays) == 0) {
-            validator.addError(
-                    "nothing-preferred",
-                    category.name(),
-                    "no preferred way is left",
-                    "leave one of "
-                            + Way.fromMask(preferredWays).stream()
-                                    .map(Way::toString)
-                                    .collect(Collectors.joining(", ")));
+            validator.findings.add(PolicyErrors.nothingPreferred(category, Way.fromMask(preferredWays)));
         }
     }
 
@@ -201,59 +194,27 @@ public final class PolicyEvaluator {
         int listedWays = Way.maskOf(transports, encodings);
         int forbiddenWays = listedWays & endpoint.servedWaysMask() & ~permitted;
         if (forbiddenWays != 0) {
-            findings.add(new Finding(
-                    Severity.ERROR,
-                    "way-forbidden",
-                    endpoint.name(),
-                    "it names " + join(Way.fromMask(forbiddenWays)) + ", which category " + endpoint.category()
-                            + " does not allow",
-                    "leave it out, or ask for an exception with an approver and an expiry time"));
+            findings.add(PolicyErrors.forbiddenByCategory(endpoint, Way.fromMask(forbiddenWays)));
         }
         if (!narrowing.transports().isEmpty() && (listedWays & endpoint.servedWaysMask()) != listedWays) {
-            findings.add(new Finding(
-                    Severity.WARNING,
-                    "not-served",
-                    endpoint.name(),
-                    "it names " + join(Way.fromMask(listedWays & ~endpoint.servedWaysMask()))
-                            + ", which this host does not serve",
-                    ""));
+            findings.add(PolicyErrors.notServed(endpoint, Way.fromMask(listedWays & ~endpoint.servedWaysMask())));
         }
         return listedWays;
     }
 
     private static void addEndpointFindings(EndpointResult result, boolean nothingPreferred, List<Finding> findings) {
-        String name = result.name();
         if (result.allowed().isEmpty()) {
-            findings.add(new Finding(
-                    Severity.ERROR,
-                    "nothing-allowed",
-                    name,
-                    "nothing that is served is allowed",
-                    "allow one of " + join(result.refused()) + ", or serve another transport"));
+            findings.add(PolicyErrors.nothingAllowed(result));
             return;
         }
         if (nothingPreferred) {
-            findings.add(new Finding(
-                    Severity.WARNING,
-                    "nothing-preferred-served",
-                    name,
-                    "no preferred way is served: every call is a downgrade",
-                    "serve HTTP/3 or gRPC"));
+            findings.add(PolicyErrors.onlyDowngrades(result));
         } else if (!result.downgrades().isEmpty()) {
-            findings.add(new Finding(
-                    Severity.INFO,
-                    "downgrade-allowed",
-                    name,
-                    "allowed, and counted as downgrades: " + join(result.downgrades()),
-                    "narrow category " + result.category() + " to refuse them"));
+            findings.add(PolicyErrors.downgradesAllowed(result));
         }
         if (!result.refused().isEmpty()) {
             findings.add(
-                    new Finding(Severity.INFO, "refused", name, "calls are refused by " + join(result.refused()), ""));
+                    PolicyErrors.callsRefused(result));
         }
-    }
-
-    private static String join(List<Way> ways) {
-        return ways.stream().map(Way::toString).collect(Collectors.joining(", "));
     }
 }

@@ -111,7 +111,7 @@ public final class PolicyGate implements ServerInterceptor {
             log.add(endpoint, way, reason, verdict == Verdict.FORBIDDEN, host(remote));
         }
         if (verdict == Verdict.FORBIDDEN) {
-            throw forbiddenError(endpoint, way, currentPolicy.allowed(endpoint, now));
+            throw PolicyErrors.callForbidden(endpoint, way, currentPolicy.allowed(endpoint, now));
         }
     }
 
@@ -122,17 +122,6 @@ public final class PolicyGate implements ServerInterceptor {
             return null;
         }
         return declaredReason == null ? DowngradeHeader.UNDECLARED : DowngradeHeader.reason(declaredReason);
-    }
-
-    private static RegistryException forbiddenError(String endpoint, Way way, List<Way> allowed) {
-        String alternatives = allowed.stream().map(Way::toString).collect(Collectors.joining(", "));
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.FORBIDDEN,
-                        "the transport policy does not allow " + way + " for " + endpoint,
-                        (alternatives.isEmpty() ? "" : "call it by " + alternatives + "; ")
-                                + "an exception can be approved in the transport policy")
-                .setApplied(Applied.APPLIED_NO)
-                .build());
     }
 
     private static String host(@Nullable SocketAddress remote) {

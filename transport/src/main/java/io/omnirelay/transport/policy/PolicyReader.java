@@ -88,12 +88,7 @@ public final class PolicyReader {
         Map<String, Value> members = new TreeMap<>(json.getFieldsMap());
         members.keySet().forEach(name -> {
             if (!names.contains(name)) {
-                addError(
-                        path.isEmpty() ? name : path + "." + name,
-                        "no such member",
-                        Suggestions.closest(name, names)
-                                .map(suggestion -> "did you mean " + suggestion + "?")
-                                .orElse("known: " + String.join(", ", new TreeSet<>(names))));
+                findings.add(PolicyErrors.unknownField(path, name, names));
             }
         });
     }
@@ -105,13 +100,13 @@ public final class PolicyReader {
             return elements;
         }
         if (value.getKindCase() != Value.KindCase.LIST_VALUE) {
-            addError(name, "is not a list", "give a list of objects");
+            findings.add(PolicyErrors.notAList(name));
             return elements;
         }
         for (Value element : value.getListValue().getValuesList()) {
             String path = name + "[" + elements.size() + "]";
             if (element.getKindCase() != Value.KindCase.STRUCT_VALUE) {
-                addError(path, "is not an object", "");
+                findings.add(PolicyErrors.notAnObject(path));
             }
             elements.add(new Element(path, element.getStructValue()));
         }
@@ -124,7 +119,7 @@ public final class PolicyReader {
             return "";
         }
         if (value.getKindCase() != Value.KindCase.STRING_VALUE) {
-            addError(element.path() + "." + name, "is not a string", "");
+            findings.add(PolicyErrors.notAString(element.path() + "." + name));
         }
         return value.getStringValue();
     }
@@ -140,12 +135,8 @@ public final class PolicyReader {
             items.add(item.getStringValue());
         }
         if (value.getKindCase() != Value.KindCase.LIST_VALUE || items.contains("")) {
-            addError(element.path() + "." + name, "is not a list of strings", "for example [\"http3\", \"grpc\"]");
+            findings.add(PolicyErrors.notAStringList(element.path() + "." + name));
         }
         return items.stream().filter(item -> !item.isEmpty()).toList();
-    }
-
-    private void addError(String subject, String message, String hint) {
-        findings.add(new Finding(Severity.ERROR, "malformed", subject, message, hint));
     }
 }

@@ -62,10 +62,6 @@ final class PolicyValidator {
         this.now = now;
     }
 
-    void addError(String rule, String subject, String message, String hint) {
-        findings.add(new Finding(Severity.ERROR, rule, subject, message, hint));
-    }
-
     /** Reports each list that is too long, and returns false if there is one. */
     boolean checkListSizes(PolicyDocument document) {
         // Uses & and not &&, so that every list is checked and reported.
@@ -78,11 +74,7 @@ final class PolicyValidator {
         if (entries.size() <= ENTRIES_MAX) {
             return true;
         }
-        addError(
-                "too-many",
-                listName,
-                entries.size() + " entries, at most " + ENTRIES_MAX + " are allowed",
-                "merge some");
+        findings.add(PolicyErrors.tooManyEntries(listName, entries.size()));
         return false;
     }
 
@@ -109,13 +101,7 @@ final class PolicyValidator {
                 .filter(encoding -> !category.encodings().contains(encoding))
                 .forEach(encoding -> disallowedLabels.add(encoding.label()));
         if (!disallowedLabels.isEmpty()) {
-            addError(
-                    "widens-default",
-                    category.name(),
-                    "the defaults do not allow " + String.join(", ", disallowedLabels),
-                    category.exceptions()
-                            ? "ask for an exception with an approver and an expiry" + " time"
-                            : "leave it out");
+            findings.add(PolicyErrors.widensDefault(category, disallowedLabels));
         }
     }
 
@@ -132,10 +118,14 @@ final class PolicyValidator {
     private Optional<ValidException> validateException(String subject, Deviation deviation) {
         int errorsBefore = errorCount();
         checkTarget(subject, deviation);
-        checkPresent(subject, "approvedBy", deviation.approvedBy(), "name the person who is responsible for it");
-        checkPresent(subject, "reason", deviation.reason(), "say why");
+        if (deviation.approvedBy().isBlank()) {
+            findings.add(PolicyErrors.missingApprover(subject));
+        }
+        if (deviation.reason().isBlank()) {
+            findings.add(PolicyErrors.missingReason(subject));
+        }
         if (deviation.transports().isEmpty() && deviation.encodings().isEmpty()) {
-            addError("exception-incomplete", subject, "it allows nothing", "name transports, encodings or both");
+            findings.add(PolicyErrors.emptyException(subject));
         }
         Set<TransportKind> transports = parseTransports(subject, deviation.transports());
         Set<Encoding> encodings = parseEncodings(subject, deviation.encodings());
@@ -153,27 +143,13 @@ final class PolicyValidator {
 
     private void checkTarget(String subject, Deviation deviation) {
         if (deviation.endpoint().isEmpty() == deviation.category().isEmpty()) {
-            addError(
-                    "exception-incomplete",
-                    subject,
-                    "it must be for one endpoint or one category",
-                    "name either endpoint or category");
+            findings.add(PolicyErrors.invalidTarget(subject));
         } else if (deviation.endpoint().isEmpty()) {
             findCategory(subject, deviation.category())
                     .filter(category -> !category.exceptions())
-                    .ifPresent(category -> addError(
-                            "exception-forbidden",
-                            subject,
-                            "category " + category.name() + " has no exceptions",
-                            "remove it"));
+                    .ifPresent(category -> findings.add(PolicyErrors.exceptionForbidden(subject, category)));
         } else {
             checkEndpoint(subject, deviation.endpoint());
-        }
-    }
-
-    private void checkPresent(String subject, String field, String value, String hint) {
-        if (value.isBlank()) {
-            addError("exception-incomplete", subject, field + " is missing", hint);
         }
     }
 
@@ -182,34 +158,15 @@ final class PolicyValidator {
         try {
             expires = OffsetDateTime.parse(deviation.expires()).toInstant();
         } catch (DateTimeParseException e) {
-            addError(
-                    "exception-incomplete",
-                    subject,
-                    deviation.expires().isBlank()
-                            ? "expires is missing"
-                            : "expires is not a valid" + " time: " + deviation.expires(),
-                    "RFC 3339, for example 2027-01-31T00:00:00Z");
+            findings.add(PolicyErrors.invalidExpiry(subject, deviation));
             return Optional.empty();
         }
         if (!expires.isAfter(now)) {
-            addError(
-                    "exception-expired",
-                    subject,
-                    "the exception for " + deviation.target() + " expired at " + deviation.expires(),
-                    "remove it, or have " + deviation.approvedBy() + " approve a new expiry time");
+            findings.add(PolicyErrors.expired(subject, deviation));
         } else if (expires.isAfter(now.plus(EXCEPTION_LIFETIME_MAX))) {
-            addError(
-                    "exception-too-long",
-                    subject,
-                    "it expires more than " + EXCEPTION_LIFETIME_MAX.toDays() + " days from now",
-                    "choose an earlier expiry time");
+            findings.add(PolicyErrors.expiresTooLate(subject));
         } else if (expires.isBefore(now.plus(EXPIRY_WARNING))) {
-            findings.add(new Finding(
-                    Severity.WARNING,
-                    "exception-expires-soon",
-                    subject,
-                    "the exception for " + deviation.target() + " expires at " + deviation.expires(),
-                    "calls that need it will be refused then"));
+            findings.add(PolicyErrors.expiresSoon(subject, deviation));
         }
         return Optional.of(expires);
     }
@@ -270,13 +227,6 @@ final class PolicyValidator {
 
     private void reportUnknown(
             Severity severity, String kind, String subject, String name, Collection<String> knownNames) {
-        findings.add(new Finding(
-                severity,
-                "unknown-" + kind,
-                subject,
-                "no such " + kind + ": " + (name.length() > 64 ? name.substring(0, 64) + "…" : name),
-                Suggestions.closest(name, knownNames)
-                        .map(suggestion -> "did you mean " + suggestion + "?")
-                        .orElse("known: " + String.join(", ", knownNames))));
+        findings.add(PolicyErrors.unknownName(severity, kind, subject, name, knownNames));
     }
 }

@@ -85,8 +85,7 @@ final class CallHeaders {
         if (timeoutHeader != null) {
             Duration timeout = parseDuration(timeoutHeader.trim());
             if (timeout == null || timeout.isNegative() || timeout.isZero()) {
-                throw RequestErrors.invalid(
-                        "Header \"" + TIMEOUT + "\" must be a duration above 0, such as 5s or 250ms", TIMEOUT, "");
+                throw RestErrors.invalidTimeout();
             }
             return timeout;
         }
@@ -97,7 +96,7 @@ final class CallHeaders {
         try {
             return Duration.ofNanos(GrpcTimeout.parse(grpcTimeoutHeader));
         } catch (IllegalArgumentException e) {
-            throw RequestErrors.invalid("Header \"" + GRPC_TIMEOUT + "\" must be like 5S or 250m", GRPC_TIMEOUT, "");
+            throw RestErrors.invalidGrpcTimeout();
         }
     }
 

@@ -51,10 +51,7 @@ record HeaderBindings(List<HeaderField> fields) {
                                             binding.header(),
                                             String.join(", ", values).trim()));
                 } catch (IllegalArgumentException e) {
-                    throw RequestErrors.invalid(
-                            "Header \"" + binding.header() + "\" " + e.getMessage(),
-                            binding.path().jsonName(),
-                            "");
+                    throw RestErrors.invalidHeader(binding, e);
                 }
             }
         }

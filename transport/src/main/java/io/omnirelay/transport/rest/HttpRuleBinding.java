@@ -82,7 +82,7 @@ final class HttpRuleBinding {
                 && marshaller.getMessagePrototype() instanceof Message message) {
             return message;
         }
-        throw new IllegalArgumentException("Not a protobuf method: " + method.getFullMethodName());
+        throw new IllegalArgumentException("not a protobuf method: " + method.getFullMethodName());
     }
 
     private static @Nullable FieldPath findUpdateMask(Descriptor input) {
@@ -169,23 +169,17 @@ final class HttpRuleBinding {
         try {
             path.set(request, value);
         } catch (IllegalArgumentException e) {
-            throw RequestErrors.invalid(
-                    "\"" + path.jsonName() + "\" in the path " + e.getMessage(), path.jsonName(), "");
+            throw RestErrors.invalidPathVariable(path, e);
         }
         if (bodyValue != null && !bodyValue.equals(path.read(request))) {
-            throw RequestErrors.invalid(
-                    "\"" + path.jsonName() + "\" is \"" + value + "\" in the path, but \"" + bodyValue
-                            + "\" in the body",
-                    path.jsonName(),
-                    "Leave it out of the body");
+            throw RestErrors.pathDiffersFromBody(path, value, bodyValue);
         }
     }
 
     /** Parses the body into the request, and returns the fields that it mentions if they form an update mask. */
     private NamedFields readBody(Message.Builder request, byte[] content, Encoding encoding, boolean isPatch) {
         if (httpBinding.body().isEmpty()) {
-            throw RequestErrors.invalid(
-                    httpBinding.method() + " " + httpBinding.path().text() + " takes no body", "", "");
+            throw RestErrors.unexpectedBody(httpBinding);
         }
         FieldPath bodyField = httpBinding.bodyField();
         if (bodyField == null) {
@@ -214,10 +208,7 @@ final class HttpRuleBinding {
         try {
             DeepMessages.merge(UnsafeByteOperations.unsafeWrap(content), builder);
         } catch (IOException e) {
-            throw RequestErrors.invalid(
-                    "The body is not a valid " + builder.getDescriptorForType().getFullName() + ": " + e.getMessage(),
-                    "",
-                    "");
+            throw RestErrors.malformedProtobuf(builder.getDescriptorForType(), e);
         }
     }
 

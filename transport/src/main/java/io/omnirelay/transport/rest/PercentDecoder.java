@@ -39,7 +39,7 @@ final class PercentDecoder {
                 int high = i + 2 < raw.length() ? Character.digit(raw.charAt(i + 1), 16) : -1;
                 int low = i + 2 < raw.length() ? Character.digit(raw.charAt(i + 2), 16) : -1;
                 if (high < 0 || low < 0) {
-                    throw new IllegalArgumentException("has a broken percent escape");
+                    throw new IllegalArgumentException("has an invalid percent escape");
                 }
                 bytes.put((byte) (high << 4 | low));
                 i += 2;

@@ -34,7 +34,7 @@ final class PlainRoutes {
     PlainRoutes(List<Route> routes) {
         for (Route route : routes) {
             if (byPath.putIfAbsent(route.path(), route) != null) {
-                throw new IllegalArgumentException("Two routes for " + route.path());
+                throw new IllegalArgumentException("duplicate route " + route.path());
             }
         }
     }
@@ -116,7 +116,7 @@ final class PlainRoutes {
             // Errors.of() wraps an unexpected exception as the cause. Expected errors have no cause, and are not
             // logged.
             if (error.getCause() != null) {
-                LOG.error("Route {} failed unexpectedly", route.path(), e);
+                LOG.error("HTTP request to {} failed unexpectedly", route.path(), e);
             }
             restExchange.fail(Errors.toGrpc(error).getStatus(), error, null);
         }

@@ -60,13 +60,10 @@ final class QueryBinding {
             String name = decode(equalsIndex < 0 ? pair : pair.substring(0, equalsIndex));
             FieldPath path = byName.get(name);
             if (path == null) {
-                throw RequestErrors.invalid(
-                        "Unknown query parameter \"" + truncate(name) + "\"",
-                        truncate(name),
-                        Suggestions.hint(name, suggestedNames));
+                throw RestErrors.unknownParameter(name, suggestedNames);
             }
             if (!seenFields.add(path) && !path.last().isRepeated()) {
-                throw RequestErrors.invalid("Query parameter \"" + name + "\" is given twice", path.jsonName(), "");
+                throw RestErrors.repeatedParameter(name, path);
             }
             String value = decode(equalsIndex < 0 ? "" : pair.substring(equalsIndex + 1));
             try {
@@ -74,7 +71,7 @@ final class QueryBinding {
                     path.set(request, element);
                 }
             } catch (IllegalArgumentException e) {
-                throw RequestErrors.invalid("Query parameter \"" + name + "\" " + e.getMessage(), path.jsonName(), "");
+                throw RestErrors.invalidParameter(name, path, e);
             }
         }
     }
@@ -93,11 +90,7 @@ final class QueryBinding {
         try {
             return PercentDecoder.decodeQuery(raw);
         } catch (IllegalArgumentException e) {
-            throw RequestErrors.invalid("The query " + e.getMessage(), "", "");
+            throw RestErrors.malformedQuery(e);
         }
-    }
-
-    private static String truncate(String text) {
-        return text.length() <= 64 ? text : text.substring(0, 64) + "…";
     }
 }

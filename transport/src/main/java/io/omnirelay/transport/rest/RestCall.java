@@ -1,4 +1,5 @@
 package io.omnirelay.transport.rest;
+import io.omnirelay.transport.internal.OverloadMessages;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Attributes;
@@ -137,17 +138,12 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
 
     @Override
     protected StatusRuntimeException executorRejectedError() {
-        return overloadedError("The server is not accepting more requests");
+        return overloadedError(OverloadMessages.NOT_ACCEPTING);
     }
 
     @Override
     protected StatusRuntimeException deadlineExceeded() {
-        return Errors.toGrpc(error(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "The request was not answered before its deadline",
-                        "Retry later, or ask for more time with header " + CallHeaders.TIMEOUT
-                                + ", up to the server's maximum")
-                .build());
+        return RestErrors.deadlineExceeded(this);
     }
 
     @Override

@@ -1,4 +1,5 @@
 package io.omnirelay.transport.rest;
+import java.util.Optional;
 
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -140,7 +141,7 @@ public final class RestDispatcher implements ExchangeHandler {
     private boolean acquireInFlightSlot(Exchange exchange) {
         AtomicLong connectionCalls = exchange.client().callsInFlight();
         if (!inFlight.tryBegin(connectionCalls)) {
-            reject(exchange, overloaded("Too many requests are in flight (requestsInFlightMax)"));
+            reject(exchange, RestErrors.tooManyRequests());
             return false;
         }
         exchange.answered().thenRun(() -> inFlight.end(connectionCalls));
@@ -163,14 +164,14 @@ public final class RestDispatcher implements ExchangeHandler {
         try {
             match = router.find(head.method().equals("HEAD") ? "GET" : head.method(), head.path());
         } catch (IllegalArgumentException e) {
-            reject(exchange, Problem.of(400, ErrorCode.INVALID_REQUEST, "The path " + e.getMessage(), ""));
+            reject(exchange, RestErrors.malformedPath(e));
             return;
         }
         HttpRuleBinding binding = match.target();
         if (binding != null) {
             dispatchRpc(exchange, binding, match.variables());
         } else if (match.allowedMethods().isEmpty()) {
-            reject(exchange, notFound(head.path()));
+            reject(exchange, RestErrors.unknownPath(suggestPath(head.path())));
         } else if (head.method().equals("OPTIONS")) {
             respondToOptions(exchange, match.allowedMethods());
         } else {
@@ -193,7 +194,7 @@ public final class RestDispatcher implements ExchangeHandler {
             try {
                 (admitted == null ? executor : admitted.executor()).execute(() -> routes.serve(restExchange, route));
             } catch (RejectedExecutionException e) {
-                restExchange.fail(overloaded("The server is not accepting more requests"));
+                restExchange.fail(RestErrors.notAccepting());
             }
         } else if (method.equals("OPTIONS")) {
             respondToOptions(exchange, route.methods());
@@ -208,8 +209,7 @@ public final class RestDispatcher implements ExchangeHandler {
         if (bodyEncoding == null && exchange.body().length > 0) {
             rejectUnsupportedMediaType(
                     exchange,
-                    "Content-Type \"" + head.headers().get(HttpHeaderNames.CONTENT_TYPE) + "\" is not served",
-                    "Send " + MediaTypes.JSON + " or " + MediaTypes.PROTOBUF,
+                    RestErrors.unsupportedContentType(head.headers().get(HttpHeaderNames.CONTENT_TYPE)),
                     head.method().equals("PATCH") ? HttpHeaderNames.ACCEPT_PATCH : HttpHeaderNames.ACCEPT,
                     head.method().equals("PATCH") ? PATCH_MEDIA_TYPES : BODY_MEDIA_TYPES);
             return;
@@ -218,8 +218,7 @@ public final class RestDispatcher implements ExchangeHandler {
         if (!contentEncoding.equalsIgnoreCase(IDENTITY) && exchange.body().length > 0) {
             rejectUnsupportedMediaType(
                     exchange,
-                    "Content-Encoding \"" + contentEncoding + "\" is not served",
-                    "Send the body uncompressed",
+                    RestErrors.unsupportedContentEncoding(contentEncoding),
                     HttpHeaderNames.ACCEPT_ENCODING,
                     IDENTITY);
             return;
@@ -234,11 +233,7 @@ public final class RestDispatcher implements ExchangeHandler {
                     : MediaTypes.JSON + " or " + MediaTypes.PROTOBUF;
             reject(
                     exchange,
-                    Problem.of(
-                            406,
-                            ErrorCode.INVALID_REQUEST,
-                            "No accepted media type is served",
-                            "Accept " + supportedTypes));
+                    RestErrors.notAcceptable(supportedTypes));
             return;
         }
         @Nullable Duration timeout = timeout(head, binding);
@@ -308,46 +303,32 @@ public final class RestDispatcher implements ExchangeHandler {
 
     /** Responds with 415, and with a header that lists what is supported. */
     private void rejectUnsupportedMediaType(
-            Exchange exchange, String message, String hint, CharSequence header, String value) {
+            Exchange exchange, Problem problem, CharSequence header, String value) {
         HttpHeaders headers = DefaultHttpHeadersFactory.headersFactory().newHeaders();
         headers.set(header, value);
         newRestExchange(exchange, Encoding.JSON, UNKNOWN)
-                .fail(Problem.of(415, ErrorCode.INVALID_REQUEST, message, hint), headers);
+                .fail(problem, headers);
     }
 
     private void rejectMethod(Exchange exchange, Set<String> allowedMethods) {
         String allow = formatAllowHeader(allowedMethods);
-        Problem problem = Problem.of(
-                405,
-                ErrorCode.INVALID_REQUEST,
-                exchange.head().method() + " is not served at this path",
-                "Use " + allow);
+        Problem problem = RestErrors.methodNotAllowed(exchange.head().method(), allow);
         HttpHeaders headers = DefaultHttpHeadersFactory.headersFactory().newHeaders();
         headers.set(HttpHeaderNames.ALLOW, allow);
         newRestExchange(exchange, Encoding.JSON, UNKNOWN).fail(problem, headers);
     }
 
-    private String suggestPath(String path) {
+    private Optional<String> suggestPath(String path) {
         long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
         if (suggestionSecond.getAndSet(second) != second) {
             suggestionCount.set(0);
         }
         if (suggestionCount.incrementAndGet() > SUGGESTIONS_PER_SECOND) {
-            return "";
+            return Optional.empty();
         }
         Set<String> knownPaths = new TreeSet<>(router.templates());
         knownPaths.addAll(routes.paths());
-        return Suggestions.hint(path, knownPaths);
-    }
-
-    private Problem notFound(String path) {
-        // Only a "Did you mean" hint is used below; the alternative would list all paths.
-        String hint = suggestPath(path);
-        return Problem.of(
-                404,
-                ErrorCode.NOT_FOUND,
-                "No resource at this path",
-                hint.startsWith("Did") ? hint : "See /openapi.json for the paths that are served");
+        return Suggestions.closest(path, knownPaths);
     }
 
     private static String formatAllowHeader(Set<String> methods) {
@@ -357,16 +338,5 @@ public final class RestDispatcher implements ExchangeHandler {
         }
         allMethods.add("OPTIONS");
         return String.join(", ", allMethods);
-    }
-
-    private static Problem overloaded(String message) {
-        return new Problem(
-                ErrorCode.OVERLOADED.httpStatus(),
-                RegistryException.detail(ErrorCode.OVERLOADED, message, "Try again later")
-                        .setApplied(Applied.APPLIED_NO)
-                        .setRetryDelay(RegistryException.millis(1000))
-                        .build(),
-                "",
-                "");
     }
 }

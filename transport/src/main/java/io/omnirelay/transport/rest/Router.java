@@ -62,7 +62,7 @@ final class Router<T> {
                 node.variable.matchesRemainingSegments = segment.rest();
             } else if (node.variable.matchesRemainingSegments != segment.rest()) {
                 throw new IllegalArgumentException(
-                        "A single-segment and a multi-segment variable are at the same position: " + template.text());
+                        "a single-segment and a multi-segment variable are at the same position: " + template.text());
             }
             node = node.variable;
         }
@@ -70,7 +70,7 @@ final class Router<T> {
                         .computeIfAbsent(template.verb(), verb -> new TreeMap<>())
                         .putIfAbsent(method, target)
                 != null) {
-            throw new IllegalArgumentException("Bound twice: " + method + " " + template.text());
+            throw new IllegalArgumentException("duplicate route " + method + " " + template.text());
         }
         templates.add(template.text());
     }
@@ -106,7 +106,7 @@ final class Router<T> {
         for (String raw : path.substring(1).split("/", -1)) {
             String segment = PercentDecoder.decodePath(raw);
             if (segment.equals(".") || segment.equals("..")) {
-                throw new IllegalArgumentException("has a dot segment");
+                throw new IllegalArgumentException("must not contain a dot segment (. or ..)");
             }
             segments.add(segment);
         }

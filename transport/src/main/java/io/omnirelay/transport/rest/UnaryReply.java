@@ -44,7 +44,7 @@ final class UnaryReply implements RestReply {
         // Clear the field: if this object is in the GC's old generation, it would keep the response alive.
         message = null;
         if (response == null) {
-            fail(Status.INTERNAL, RegistryException.of(ErrorCode.INTERNAL, "The service gave no answer", ""), trailers);
+            fail(Status.INTERNAL, RestErrors.noResponse(), trailers);
             return;
         }
         HttpHeaders responseHeaders = DefaultHttpHeadersFactory.headersFactory().newHeaders();

@@ -1,4 +1,5 @@
 package io.omnirelay.transport.session;
+import io.omnirelay.transport.internal.OverloadMessages;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -128,8 +129,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     @Override
     public void onMessage(SessionFrame frame) {
         if (frame.getCallsCount() > limits.sessionFrameCallsMax()) {
-            fail(Status.RESOURCE_EXHAUSTED.withDescription(
-                    "More than " + limits.sessionFrameCallsMax() + " calls in a frame (sessionFrameCallsMax)"));
+            fail(SessionErrors.tooManyCallsInFrame(limits.sessionFrameCallsMax()));
             return;
         }
         if (frame.hasSettings() && frame.getSettings().getFrameBytesMax() > 0) {
@@ -204,8 +204,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             if (call.getId() > lastCallId) {
                 lastCallId = call.getId();
             } else {
-                rejection = Status.INVALID_ARGUMENT.withDescription(
-                        "The id of a call must be greater than those before it: " + call.getId());
+                rejection = SessionErrors.callIdOutOfOrder(call.getId());
             }
         }
         if (rejection != null) {
@@ -218,13 +217,11 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             rejection = status.getStatus();
             trailers = status.getTrailers();
         } else if (method == null) {
-            rejection = Status.UNIMPLEMENTED.withDescription("Method not found: " + call.getMethod());
+            rejection = SessionErrors.unknownMethod(call.getMethod());
         } else if (method.getMethodDescriptor().getType() != MethodType.UNARY) {
-            rejection = Status.UNIMPLEMENTED.withDescription(
-                    call.getMethod() + " streams: it takes a stream of its own, outside of a session");
+            rejection = SessionErrors.streamingMethod(call.getMethod());
         } else if (headerBytes > limits.headerBytesMax()) {
-            rejection = Status.RESOURCE_EXHAUSTED.withDescription(
-                    "The metadata exceeds " + limits.headerBytesMax() + " bytes (headerBytesMax)");
+            rejection = SessionErrors.metadataTooLarge(limits.headerBytesMax());
         }
         if (rejection != null || method == null) {
             enqueue(SessionServerCall.buildAnswer(
@@ -244,16 +241,12 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         int inFlight;
         synchronized (this) {
             if (draining) {
-                return new RegistryException(
-                        RegistryException.detail(ErrorCode.NO_QUORUM, "the node is shutting down", "Ask another node.")
-                                .setApplied(Applied.APPLIED_NO)
-                                .build());
+                return SessionErrors.shuttingDown();
             }
             inFlight = calls.size();
         }
         if (inFlight >= limits.sessionCallsMax()) {
-            return InFlight.overloaded(
-                    "More than " + limits.sessionCallsMax() + " calls are in flight on the session (sessionCallsMax)");
+            return SessionErrors.tooManyCalls(limits.sessionCallsMax());
         }
         return null;
     }
@@ -271,7 +264,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         if (!fits || !service.inFlight().tryBegin(clientConnection.callsInFlight())) {
             memoryClaim.close();
             StatusRuntimeException error = Errors.toGrpc(InFlight.overloaded(
-                    fits ? "Too many requests are in flight (requestsInFlightMax)" : AbstractCall.NO_REQUEST_MEMORY));
+                    fits ? OverloadMessages.TOO_MANY_REQUESTS : OverloadMessages.NO_REQUEST_MEMORY));
             enqueue(SessionServerCall.buildAnswer(request.getId(), error.getStatus(), error.getTrailers()));
             return;
         }
@@ -329,9 +322,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             if (answer.getPayload().size() > answerBytesMax - FRAME_MARGIN) {
                 response = SessionServerCall.buildAnswer(
                         answer.getId(),
-                        Status.RESOURCE_EXHAUSTED.withDescription("The answer has "
-                                + answer.getPayload().size()
-                                + " bytes, but the caller accepts at most " + answerBytesMax),
+                        SessionErrors.responseTooLarge(answer.getPayload().size(), answerBytesMax),
                         new Metadata());
             }
             mustWaitForWrite = enqueue(response, call);

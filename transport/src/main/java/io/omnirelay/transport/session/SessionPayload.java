@@ -25,10 +25,7 @@ public final class SessionPayload {
         try (InputStream bytes = marshaller.stream(message)) {
             return ByteString.readFrom(bytes);
         } catch (IOException e) {
-            throw Status.INTERNAL
-                    .withDescription("The message cannot be encoded")
-                    .withCause(e)
-                    .asRuntimeException();
+            throw SessionErrors.encodingFailed(e);
         }
     }
 
@@ -41,10 +38,7 @@ public final class SessionPayload {
                 return (T) DeepMessages.merge(bytes, protoMessage.newBuilderForType())
                         .build();
             } catch (IOException e) {
-                throw Status.INTERNAL
-                        .withDescription("Invalid protobuf byte sequence")
-                        .withCause(e)
-                        .asRuntimeException();
+                throw SessionErrors.malformedMessage(e);
             }
         }
         return marshaller.parse(bytes.newInput());

@@ -68,7 +68,7 @@ public final class CertificateChecks {
             if (material.certificateChainPem() != null && material.privateKeyPem() != null) {
                 X509Certificate leafCertificate = PemMaterial.certificates(material.certificateChainPem())[0];
                 if (!matches(PemMaterial.privateKey(material.privateKeyPem()), leafCertificate)) {
-                    throw new IllegalArgumentException("The certificate of " + leafCertificate.getSubjectX500Principal()
+                    throw new IllegalArgumentException("the certificate of " + leafCertificate.getSubjectX500Principal()
                             + " does not belong to its private key");
                 }
             }
@@ -107,7 +107,7 @@ public final class CertificateChecks {
                 String name = i == 0 ? label : "intermediate " + i + " of " + label;
                 checkValidity(name, chain[i], now, problems);
                 if (i > 0 && !isSignedBy(chain[i - 1], chain[i])) {
-                    problems.add(name + " did not sign the one before it");
+                    problems.add(name + " did not sign the previous certificate in the chain");
                 }
             }
         } catch (IllegalArgumentException e) {
@@ -161,7 +161,7 @@ public final class CertificateChecks {
         String previousPem = previous == null ? null : previous.main().trustedCaPem();
         if (pem == null) {
             if (previousPem != null) {
-                problems.add("no CA is trusted any more");
+                problems.add("the new TLS configuration has no trusted CA, so client certificates could not be verified");
             }
             return;
         }
@@ -180,8 +180,9 @@ public final class CertificateChecks {
         if (previousPem != null) {
             Set<X509Certificate> previousCas = new HashSet<>(Arrays.asList(PemMaterial.certificates(previousPem)));
             if (Collections.disjoint(previousCas, Arrays.asList(trustedCas))) {
-                problems.add("none of the current CAs would remain trusted, and every caller would be cut off: append"
-                        + " the new CA to the old, issue new certificates, then remove the old");
+                problems.add("none of the current CAs would remain trusted, so all existing clients would be"
+                + " rejected; append the new CA to the CA file, issue new certificates, then remove"
+                + " the old CA");
             }
         }
         String chainPem = tls.main().certificateChainPem();
@@ -191,7 +192,7 @@ public final class CertificateChecks {
             boolean isTrusted =
                     Arrays.stream(trustedCas).anyMatch(ca -> ca.equals(topOfChain) || isSignedBy(topOfChain, ca));
             if (!isTrusted) {
-                problems.add("no trusted CA has signed the certificate: the other members would refuse it");
+                problems.add("no trusted CA has signed the certificate, so the other members would reject it");
             }
         }
     }

@@ -30,7 +30,7 @@ public final class ClientTls<T> implements Supplier<T> {
         try {
             this.material = source.current();
         } catch (IOException e) {
-            throw new IllegalArgumentException("The TLS material of the client cannot be read: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the client's TLS certificate, key or CA cannot be read: " + e.getMessage(), e);
         }
         this.context = contextFactory.apply(material);
     }
@@ -43,14 +43,14 @@ public final class ClientTls<T> implements Supplier<T> {
             if (!currentMaterial.equals(material)) {
                 context = contextFactory.apply(currentMaterial);
                 material = currentMaterial;
-                LOG.info("the client's TLS material has changed; new connections use it");
+                LOG.info("Reloaded the client's TLS certificates; new connections use them");
             }
             lastLoggedProblem = "";
         } catch (IOException | IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage());
             if (!message.equals(lastLoggedProblem)) {
                 lastLoggedProblem = message;
-                LOG.warn("the client's new TLS material cannot be used; keeping the previous material: {}", message);
+                LOG.warn("Failed to reload the client's TLS certificates; the previous ones stay in use: {}", message);
             }
         }
         return context;

@@ -55,7 +55,7 @@ public final class Handshakes {
         // has received the client's one-byte request.
         for (int round = 0; received.position() == 0; round++) {
             if (round == ROUNDS_MAX) {
-                throw new SSLException("the handshake makes no progress");
+                throw new SSLException("the TLS handshake stalled");
             }
             step(client, request, toServer, toClient, received);
             step(server, ByteBuffer.allocate(0), toClient, toServer, received);

@@ -31,7 +31,7 @@ public final class OneKey extends X509ExtendedKeyManager {
     /** Parses the certificate chain and key, or throws IllegalArgumentException if one is missing or invalid. */
     public static OneKey of(TlsMaterial material) {
         if (material.certificateChainPem() == null || material.privateKeyPem() == null) {
-            throw new IllegalArgumentException("A certificate and its private key are needed");
+            throw new IllegalArgumentException("a certificate and its private key are required");
         }
         return new OneKey(
                 PemMaterial.privateKey(material.privateKeyPem()),

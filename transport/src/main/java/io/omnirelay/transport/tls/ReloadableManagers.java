@@ -38,13 +38,13 @@ public final class ReloadableManagers {
 
     private static Managers buildManagers(TlsMaterial tls) {
         if (tls.trustedCaPem() == null) {
-            throw new IllegalArgumentException("Mutual TLS needs a CA");
+            throw new IllegalArgumentException("mutual TLS requires a trusted CA");
         }
         try {
             // OneKey is a key manager with a single certificate and key.
             return new Managers(OneKey.of(tls), TrustedCas.of(List.of(PemMaterial.certificates(tls.trustedCaPem()))));
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("The TLS material is invalid: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the TLS certificate, key or CA is invalid: " + e.getMessage(), e);
         }
     }
 

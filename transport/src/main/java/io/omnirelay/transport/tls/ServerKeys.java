@@ -37,11 +37,11 @@ final class ServerKeys extends X509ExtendedKeyManager {
             List<String> names = dnsNames(keyManagers.get(index).chain().get(0));
             if (names.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "An additional certificate carries no DNS name: it would never be served");
+                        "an additional certificate has no DNS name, so clients cannot select it with SNI");
             }
             for (String name : names) {
                 if (indexByName.putIfAbsent(name, index) != null) {
-                    throw new IllegalArgumentException("Two additional certificates carry the name " + name);
+                    throw new IllegalArgumentException("two additional certificates have the DNS name " + name);
                 }
             }
         }

@@ -53,7 +53,7 @@ public final class TlsContexts {
             }
             return buildContext(builder, ApplicationProtocolNames.HTTP_2);
         } catch (SSLException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("The TLS material of the client is invalid: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the client's TLS certificate, key or CA is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -67,7 +67,7 @@ public final class TlsContexts {
             }
             return buildContext(builder.clientAuth(clientAuth(main, clientCertificates)), protocols);
         } catch (SSLException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("The TLS material of the server is invalid: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the server's TLS certificate, key or CA is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -78,7 +78,7 @@ public final class TlsContexts {
             case OPTIONAL -> main.trustedCaPem() == null ? ClientAuth.NONE : ClientAuth.OPTIONAL;
             case REQUIRED -> {
                 if (main.trustedCaPem() == null) {
-                    throw new IllegalArgumentException("Client certificates are required, but no CA is trusted");
+                    throw new IllegalArgumentException("client certificates are required, but no CA is trusted");
                 }
                 yield ClientAuth.REQUIRE;
             }

@@ -114,7 +114,7 @@ public record FieldPath(List<FieldDescriptor> fields) {
         Message.Builder parent = parent(message);
         FieldDescriptor field = last();
         if (!isSettableFromText()) {
-            throw new IllegalArgumentException("cannot be given as text");
+            throw new IllegalArgumentException("is a structured field, and cannot be set from a string");
         }
         Object value;
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {

@@ -47,7 +47,7 @@ public record HttpBinding(
 
     private static HttpBinding of(MethodDescriptor rpc, HttpRule rule) {
         if (!rule.getResponseBody().isEmpty()) {
-            throw new IllegalArgumentException("Not served: response_body of " + rpc.getFullName());
+            throw new IllegalArgumentException("response_body is not supported in the HTTP rule of " + rpc.getFullName());
         }
         PathTemplate path = PathTemplate.parse(
                 switch (rule.getPatternCase()) {
@@ -57,7 +57,7 @@ public record HttpBinding(
                     case DELETE -> rule.getDelete();
                     case PATCH -> rule.getPatch();
                     case CUSTOM, PATTERN_NOT_SET ->
-                        throw new IllegalArgumentException("No HTTP method that is served: " + rpc.getFullName());
+                        throw new IllegalArgumentException("missing or unsupported method in the HTTP rule of " + rpc.getFullName());
                 });
         Descriptor request = rpc.getInputType();
         List<FieldPath> variables = path.variables().stream()
@@ -82,7 +82,7 @@ public record HttpBinding(
         if (path.last().getJavaType() != FieldDescriptor.JavaType.MESSAGE
                 || path.last().isRepeated()) {
             throw new IllegalArgumentException(
-                    "The body field must be a message: " + path.last().getFullName());
+                    "the body field must be a message: " + path.last().getFullName());
         }
         return path;
     }

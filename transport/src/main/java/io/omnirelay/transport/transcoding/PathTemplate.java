@@ -23,7 +23,7 @@ public record PathTemplate(String text, List<Segment> segments, String verb) {
     /** Parses a template. Throws IllegalArgumentException if it is malformed or uses an unsupported feature. */
     public static PathTemplate parse(String text) {
         if (!text.startsWith("/") || text.length() < 2) {
-            throw new IllegalArgumentException("A path template must start with a slash: " + text);
+            throw new IllegalArgumentException("a path template must start with a slash: " + text);
         }
         int colon = text.lastIndexOf(':');
         boolean hasVerb = colon > text.lastIndexOf('/') && colon > text.lastIndexOf('}');
@@ -31,7 +31,7 @@ public record PathTemplate(String text, List<Segment> segments, String verb) {
         List<Segment> segments = new ArrayList<>();
         for (String part : path.substring(1).split("/", -1)) {
             if (!segments.isEmpty() && segments.get(segments.size() - 1).rest()) {
-                throw new IllegalArgumentException("Nothing can follow {…=**}: " + text);
+                throw new IllegalArgumentException("a ** variable must be the last segment of a path template: " + text);
             }
             segments.add(parseSegment(part, text));
         }
@@ -41,18 +41,18 @@ public record PathTemplate(String text, List<Segment> segments, String verb) {
     private static Segment parseSegment(String part, String text) {
         if (!part.startsWith("{")) {
             if (part.isEmpty() || part.contains("*") || part.contains("{")) {
-                throw new IllegalArgumentException("Not served in a path template: \"" + part + "\" of " + text);
+                throw new IllegalArgumentException("unsupported path template element \"" + part + "\" of " + text);
             }
             return new Segment(part, false, false);
         }
         if (!part.endsWith("}")) {
-            throw new IllegalArgumentException("A variable must span whole segments: " + text);
+            throw new IllegalArgumentException("a path variable must span whole segments: " + text);
         }
         String variableText = part.substring(1, part.length() - 1);
         int equalsIndex = variableText.indexOf('=');
         String pattern = equalsIndex < 0 ? "*" : variableText.substring(equalsIndex + 1);
         if (!pattern.equals("*") && !pattern.equals("**")) {
-            throw new IllegalArgumentException("Not served in a path template: \"" + pattern + "\" of " + text);
+            throw new IllegalArgumentException("unsupported path template element \"" + pattern + "\" of " + text);
         }
         return new Segment(
                 equalsIndex < 0 ? variableText : variableText.substring(0, equalsIndex), true, pattern.equals("**"));

@@ -101,7 +101,7 @@ class BridgeLimitsTest {
         RegistryException refused = refusal(() -> behave(""));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.OVERLOADED);
-        assertThat(refused).hasMessageContaining("requestsInFlightMax");
+        assertThat(refused).hasMessageContaining("limits.requests-in-flight-max");
         assertThat(refused.detail().hasRetryDelay()).isTrue();
         try (HttpClient rest =
                 HttpClient.newBuilder().sslContext(TestPki.sslContext(false)).build()) {
@@ -127,7 +127,7 @@ class BridgeLimitsTest {
         RegistryException refused = refusal(() -> behave(large));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.OVERLOADED);
-        assertThat(refused).hasMessageContaining("requestBodyBytesInFlightMax");
+        assertThat(refused).hasMessageContaining("used up the server's request memory");
         behaveSoon("small");
         library.gate.countDown();
         assertThat(holds.get(30, SECONDS).toString()).contains("waited");

@@ -162,7 +162,7 @@ class Http3ChannelTest {
             }
             assertThatThrownBy(() -> stub(channel).emptyCall(EMPTY))
                     .satisfies(e -> assertThat(code(e)).isEqualTo(Status.Code.RESOURCE_EXHAUSTED))
-                    .hasMessageContaining("callsWaitingMax");
+                    .hasMessageContaining("calls are waiting for an HTTP/3 stream");
             assertThat(server.hanging.get()).isEqualTo(4);
             close(channel);
             for (CompletableFuture<SimpleResponse> call : calls) {

@@ -83,7 +83,7 @@ class Http3HostileTest {
             bystander.awaitCalls();
             for (CompletableFuture<RawHttp3.Answer> answer : answers) {
                 assertThat(answer.get(20, TimeUnit.SECONDS).status()).isEqualTo(408);
-                assertThat(answer.get().body()).contains("bodyTimeout");
+                assertThat(answer.get().body()).contains("body did not arrive within");
             }
             bystander.awaitCalls();
             assertThat(attacker.get("/healthz").status()).isEqualTo(200);

@@ -209,7 +209,7 @@ class Http3ListenerTest {
                 open.add(third);
                 assertThat(third.channel.closeFuture().await(30, TimeUnit.SECONDS))
                         .isTrue();
-                Await.until(() -> own.connections.stream().anyMatch(event -> event.contains("connectionsMax")));
+                Await.until(() -> own.connections.stream().anyMatch(event -> event.contains("limits.connections-max")));
                 assertThat(open.get(0).get("/healthz").status()).isEqualTo(200);
             } finally {
                 open.forEach(RawHttp3::close);

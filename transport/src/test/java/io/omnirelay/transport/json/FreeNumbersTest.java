@@ -34,7 +34,7 @@ class FreeNumbersTest {
     @ValueSource(
             strings = {"9007199254740993", "1234567890123456789", "12345678901234567890", "3.14159265358979323846"})
     void changedByADouble_isRefused(String text) {
-        assertThatThrownBy(() -> FreeNumbers.parse(text)).hasMessageContaining("as text");
+        assertThatThrownBy(() -> FreeNumbers.parse(text)).hasMessageContaining("put it in quotes");
     }
 
     @ParameterizedTest

@@ -170,7 +170,7 @@ class ProtoJsonTest {
         if (fits) {
             assertThat(parse(json)).isNotNull();
         } else {
-            assertThat(failure(json).detail().getMessage()).startsWith("Line 1, column ");
+            assertThat(failure(json).detail().getMessage()).startsWith("line 1, column ");
         }
     }
 
@@ -234,7 +234,7 @@ class ProtoJsonTest {
         RegistryException error = failure("{\n  \"someMessages\": [{}, {\"nam\": 1}]\n}");
 
         assertThat(error.detail().getField()).isEqualTo("someMessages[1].nam");
-        assertThat(error.detail().getMessage()).startsWith("Line 2, column").contains("unknown field \"nam\"");
+        assertThat(error.detail().getMessage()).startsWith("line 2, column").contains("unknown field \"nam\"");
         assertThat(error.detail().getHint()).isEqualTo("Did you mean \"name\"?");
     }
 

@@ -83,59 +83,62 @@ class PolicyEvaluatorTest {
             quoteCharacter = '`',
             value = {
                 // rule; severity; subject; hint; document
-                "unknown-category; ERROR; control-plan; did you mean control-plane?; "
+                "unknown-category; ERROR; control-plan; Did you mean control-plane?; "
                         + "{'categories':[{'name':'control-plan','encodings':['json']}]}",
-                "unknown-endpoint; ERROR; /metric; did you mean /metrics?; {'endpoints':[{'name':'/metric'}]}",
-                "unknown-transport; ERROR; control-plane; did you mean http3?; "
+                "unknown-endpoint; ERROR; /metric; Did you mean /metrics?; {'endpoints':[{'name':'/metric'}]}",
+                "unknown-transport; ERROR; control-plane; Did you mean http3?; "
                         + "{'categories':[{'name':'control-plane','transports':['htp3','grpc']}]}",
-                "unknown-encoding; ERROR; control-plane; did you mean protobuf?; "
+                "unknown-encoding; ERROR; control-plane; Did you mean protobuf?; "
                         + "{'categories':[{'name':'control-plane','encodings':['protobuff','protobuf']}]}",
-                "widens-default; ERROR; control-plane; ask for an exception with an approver and an expiry time; "
+                "widens-default; ERROR; control-plane; Remove these values, and add an exception"
+                + " with an approver and an expiry time instead.; "
                         + "{'categories':[{'name':'control-plane','encodings':['protobuf','raw']}]}",
-                "widens-default; ERROR; internal; leave it out; "
+                "widens-default; ERROR; internal; Remove these values.; "
                         + "{'categories':[{'name':'internal','transports':['grpc','http2']}]}",
                 "nothing-preferred; ERROR; control-plane; "
-                        + "leave one of http3+protobuf, grpc-h3+protobuf, grpc+protobuf; "
+                        + "Allow at least one of http3+protobuf, grpc-h3+protobuf, grpc+protobuf.; "
                         + "{'categories':[{'name':'control-plane','transports':['http2']}]}",
                 "way-forbidden; ERROR; meshkit.v1.PeerService; "
-                        + "leave it out, or ask for an exception with an approver and an expiry time; "
+                        + "Remove these values, or add an exception with an approver and an expiry time.; "
                         + "{'categories':[" + STRICT
                         + "],'endpoints':[{'name':'meshkit.v1.PeerService','transports':['http3','http2'],"
                         + "'encodings':['protobuf']}]}",
                 "not-served; WARNING; /metrics; ``; "
                         + "{'endpoints':[{'name':'/metrics','transports':['http2','grpc'],'encodings':['raw','protobuf']}]}",
                 "nothing-allowed; ERROR; /metrics; "
-                        + "allow one of http3+raw, http2+raw, http1+raw, or serve another transport; "
+                        + "Allow one of http3+raw, http2+raw, http1+raw, or enable another transport.; "
                         + "{'endpoints':[{'name':'/metrics','encodings':['json']}]}",
-                "nothing-preferred-served; WARNING; meshkit.v1.PeerService; serve HTTP/3 or gRPC; "
+                "nothing-preferred-served; WARNING; meshkit.v1.PeerService; Enable and allow HTTP/3"
+                + " or gRPC for this endpoint.; "
                         + "{'endpoints':[{'name':'meshkit.v1.PeerService','transports':['http1']}]}",
-                "downgrade-allowed; INFO; meshkit.v1.PeerService; narrow category control-plane to refuse them; {}",
+                "downgrade-allowed; INFO; meshkit.v1.PeerService; To refuse them, restrict category control-plane.; {}",
                 "refused; INFO; meshkit.v1.PeerService; ``; {'categories':[" + STRICT + "]}",
-                "exception-incomplete; ERROR; exceptions[0]; name the person who is responsible for it; "
+                "exception-incomplete; ERROR; exceptions[0]; Specify the person who approved the exception.; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'reason':'r',"
                         + "'expires':'2026-09-01T00:00:00Z'}]}",
-                "exception-incomplete; ERROR; exceptions[0]; say why; "
+                "exception-incomplete; ERROR; exceptions[0]; Specify why the exception is needed.; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'expires':'2026-09-01T00:00:00Z'}]}",
-                "exception-incomplete; ERROR; exceptions[0]; name either endpoint or category; "
+                "exception-incomplete; ERROR; exceptions[0]; Specify either endpoint or category, but not both.; "
                         + "{'exceptions':[{'category':'control-plane','endpoint':'/metrics','encodings':['raw'],"
                         + "'approvedBy':'ada','reason':'r','expires':'2026-09-01T00:00:00Z'}]}",
-                "exception-incomplete; ERROR; exceptions[0]; name transports, encodings or both; "
+                "exception-incomplete; ERROR; exceptions[0]; Specify transports, encodings or both.; "
                         + "{'exceptions':[{'category':'control-plane','approvedBy':'ada','reason':'r',"
                         + "'expires':'2026-09-01T00:00:00Z'}]}",
-                "exception-incomplete; ERROR; exceptions[0]; RFC 3339, for example 2027-01-31T00:00:00Z; "
+                "exception-incomplete; ERROR; exceptions[0]; Specify an RFC 3339 time, such as 2027-01-31T00:00:00Z.; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'tomorrow'}]}",
-                "exception-forbidden; ERROR; exceptions[0]; remove it; "
+                "exception-forbidden; ERROR; exceptions[0]; Remove the exception.; "
                         + "{'exceptions':[{'category':'internal','transports':['http2'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2026-09-01T00:00:00Z'}]}",
-                "exception-expired; ERROR; exceptions[0]; remove it, or have ada approve a new expiry time; "
+                "exception-expired; ERROR; exceptions[0]; Remove it, or have ada approve a new expiry time.; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2026-06-01T14:00:00+02:00'}]}",
-                "exception-too-long; ERROR; exceptions[0]; choose an earlier expiry time; "
+                "exception-too-long; ERROR; exceptions[0]; Choose an earlier expiry time.; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2027-06-03T00:00:00Z'}]}",
-                "exception-expires-soon; WARNING; exceptions[0]; calls that need it will be refused then; "
+                "exception-expires-soon; WARNING; exceptions[0]; Extend it, or calls that depend on"
+                + " it will be refused after that time.; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2026-06-10T00:00:00Z'}]}",
             })
@@ -157,10 +160,11 @@ class PolicyEvaluatorTest {
             delimiter = ';',
             quoteCharacter = '`',
             value = {
-                "exeptions; did you mean exceptions?; {'exeptions':[]}",
-                "exceptions[0].approved_by; did you mean approvedBy?; {'exceptions':[{'approved_by':'a'}]}",
-                "categories; give a list of objects; {'categories':{}}",
-                "categories[0].transports; for example [\"http3\", \"grpc\"]; {'categories':[{'transports':[3]}]}",
+                "exeptions; Did you mean exceptions?; {'exeptions':[]}",
+                "exceptions[0].approved_by; Did you mean approvedBy?; {'exceptions':[{'approved_by':'a'}]}",
+                "categories; Specify a list of objects.; {'categories':{}}",
+                "categories[0].transports; Specify a list such as [\"http3\", \"grpc\"].;"
+                + " {'categories':[{'transports':[3]}]}",
             })
     void reader_unknownOrMalformedMember_isFound(String subject, String hint, String json) {
         assertThat(PolicyReader.read(struct(json)).findings()).anySatisfy(finding -> {

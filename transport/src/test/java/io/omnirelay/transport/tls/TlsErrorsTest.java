@@ -153,7 +153,7 @@ class TlsErrorsTest {
         TlsMaterial strange = TestAuthority.material(STRANGER.client(DAY, ALICE), CA.pem());
         RegistryException error = failure(demanding, transport, strange);
         assertThat(error).hasMessageContaining("requires a client certificate");
-        assertThat(error.detail().getHint()).contains("none of the server's CAs has signed");
+        assertThat(error.detail().getHint()).contains("sent only if the server trusts its CA");
         awaitRefusal(demanding, "NO_CERTIFICATE");
     }
 
@@ -170,8 +170,8 @@ class TlsErrorsTest {
         assertThat(failure(asking, transport, TlsMaterial.trusting(STRANGER.pem())))
                 .hasMessageContaining(
                         transport.equals("http3")
-                                ? "from another CA"
-                                : "No trusted CA has signed the server's certificate");
+                                ? "from an untrusted CA"
+                                : "no trusted CA has signed the server's certificate");
     }
 
     @ParameterizedTest
@@ -195,7 +195,7 @@ class TlsErrorsTest {
     @ValueSource(strings = {"https", "http3", "grpc"})
     void server_underAnotherName_isSaid(String transport) {
         assertThat(failure(asking, transport, "elsewhere.example", TlsMaterial.trusting(CA.pem())))
-                .hasMessageContaining("for another name");
+                .hasMessageContaining("for another host name");
     }
 
     @ParameterizedTest
@@ -204,7 +204,7 @@ class TlsErrorsTest {
         ServerTls expired = ServerTls.of(TestAuthority.material(OLD.server(DAY), null));
         try (LibraryFixture library = LibraryFixture.asking(expired, ClientCertificates.OPTIONAL)) {
             assertThat(failure(library, transport, TlsMaterial.trusting(OLD.pem())))
-                    .hasMessageMatching(".*The server's certificate .*not valid now.*");
+                    .hasMessageMatching(".*the server's certificate .*has expired or is not yet valid.*");
         }
     }
 

@@ -142,7 +142,7 @@ class TlsWatcherTest {
         WatchedTls watched = watch(new PemFiles(root).put(first, ca.pem()));
         Files.writeString(root.resolve("tls.crt"), "not a certificate");
         watcher.reload();
-        assertThat(watched.status().problem()).contains("There is no certificate");
+        assertThat(watched.status().problem()).contains("there is no certificate");
         Files.writeString(root.resolve("tls.crt"), "");
         watcher.reload();
         assertThat(watched.status().problem()).contains("no certificate");

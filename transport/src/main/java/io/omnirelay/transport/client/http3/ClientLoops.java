@@ -112,7 +112,7 @@ final class ClientLoops {
     static void requireQuic() {
         if (!Quic.isAvailable()) {
             throw new UnsupportedOperationException(
-                    "HTTP/3 is not available: the native QUIC library does not load", Quic.unavailabilityCause());
+                    "HTTP/3 is not available: the native QUIC library failed to load", Quic.unavailabilityCause());
         }
     }
 }

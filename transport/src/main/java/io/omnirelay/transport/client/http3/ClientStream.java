@@ -69,10 +69,7 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
     void onLost(@Nullable Throwable error) {
         Throwable closeCause = connection.closeCause();
         Throwable cause = closeCause == null ? error : closeCause;
-        failCall(Status.UNAVAILABLE
-                .withDescription("The HTTP/3 connection was lost"
-                        + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage()))
-                .withCause(cause));
+        failCall(Http3ClientErrors.connectionLost(cause));
     }
 
     /** Notifies the call that the server rejected the request without processing it. */
@@ -173,7 +170,7 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
         headersRead = true;
         CharSequence contentType = headers.get("content-type");
         if (contentType == null || !GrpcHeaders.isGrpc(contentType)) {
-            failCall(GrpcStatus.ofHttp(status).augmentDescription("The answer is not gRPC but " + contentType));
+            failCall(Http3ClientErrors.notGrpc(status, contentType));
             reset(Http3ErrorCode.H3_REQUEST_CANCELLED);
         } else if (headers.contains(GrpcHeaders.STATUS)) {
             handleTrailers(headers);
@@ -228,8 +225,8 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
             finished = true;
             call.fail(
                     headersRead
-                            ? Status.UNKNOWN.withDescription("The answer ends without trailers")
-                            : Status.UNAVAILABLE.withDescription("The stream ended without an answer"));
+                            ? Http3ClientErrors.missingTrailers()
+                            : Http3ClientErrors.missingResponse());
         }
         // Once the response has ended, the rest of the request is irrelevant.
         context.close();
@@ -281,14 +278,12 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
         } else {
             status = Status.INTERNAL;
         }
-        return status.withDescription("The server has reset the stream, code 0x" + Long.toHexString(code));
+        return Http3ClientErrors.streamReset(status, code);
     }
 
     @Override
     protected void handleHttp3Exception(ChannelHandlerContext context, Http3Exception exception) {
-        failCall(Status.INTERNAL
-                .withDescription("The answer is not valid HTTP/3: " + exception.getMessage())
-                .withCause(exception));
+        failCall(Http3ClientErrors.malformedResponse(exception));
         reset(Http3ErrorCode.H3_MESSAGE_ERROR);
     }
 
@@ -297,9 +292,7 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
         if (cause instanceof QuicException || cause instanceof Http3Exception) {
             super.exceptionCaught(context, cause);
         } else {
-            failCall(Status.INTERNAL
-                    .withDescription("The stream has failed unexpectedly")
-                    .withCause(cause));
+            failCall(Http3ClientErrors.streamFailed(cause));
             reset(Http3ErrorCode.H3_INTERNAL_ERROR);
         }
     }

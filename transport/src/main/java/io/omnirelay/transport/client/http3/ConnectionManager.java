@@ -86,7 +86,7 @@ final class ConnectionManager {
         loop.execute(() -> {
             if (shutdown) {
                 connection.completeExceptionally(
-                        new Http3ConnectException(Kind.OTHER, "the channel was shut down", null));
+                        Http3ClientErrors.connectAfterShutdown());
             } else if (currentConnection != null) {
                 connection.complete(null);
             } else {
@@ -123,7 +123,7 @@ final class ConnectionManager {
     /** Queues a new call for a stream, or fails it. */
     void submit(Http3ClientCall<?, ?> call) {
         if (shutdown) {
-            call.fail(Status.UNAVAILABLE.withDescription("Channel shutdown invoked"));
+            call.fail(Http3ClientErrors.channelShutDown());
             return;
         }
         activeCalls.add(call);
@@ -138,8 +138,7 @@ final class ConnectionManager {
         if (failure != null && !call.waitsForReady()) {
             call.fail(failure);
         } else if (waiting.size() >= settings.callsWaitingMax()) {
-            call.fail(Status.RESOURCE_EXHAUSTED.withDescription(
-                    "More than " + settings.callsWaitingMax() + " calls wait for a stream (callsWaitingMax)"));
+            call.fail(Http3ClientErrors.tooManyWaitingCalls(settings.callsWaitingMax()));
         } else {
             waiting.add(call);
             dispatchWaiting();
@@ -202,10 +201,7 @@ final class ConnectionManager {
 
     private void onConnectFailed(Http3ConnectException cause) {
         pendingConnector = null;
-        Status failure = Status.UNAVAILABLE
-                .withDescription("No HTTP/3 connection to " + settings.host() + ":" + settings.port() + ": "
-                        + cause.getMessage())
-                .withCause(cause);
+        Status failure = Http3ClientErrors.connectFailed(settings, cause);
         lastFailure = failure;
         state = shutdown ? ConnectivityState.SHUTDOWN : ConnectivityState.TRANSIENT_FAILURE;
         for (Http3ClientCall<?, ?> call : Set.copyOf(waiting)) {
@@ -262,7 +258,7 @@ final class ConnectionManager {
     /** Like {@link #shutdown}, but also fails the active calls. Thread-safe. */
     void shutdownNow() {
         beginShutdown(() -> Set.copyOf(activeCalls)
-                .forEach(call -> call.fail(Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked"))));
+                .forEach(call -> call.fail(Http3ClientErrors.channelShutDownNow())));
     }
 
     private void beginShutdown(Runnable beforeClosing) {

@@ -234,9 +234,8 @@ final class Connector {
             long limitMs = settings.connectTimeout().toMillis();
             fail(
                     packetReceived
-                            ? new Http3ConnectException(
-                                    Kind.TIMEOUT, "the handshake did not complete within " + limitMs + " ms", null)
-                            : new Http3ConnectException(Kind.NO_ANSWER, "no answer within " + limitMs + " ms", null));
+                            ? Http3ClientErrors.handshakeTimedOut(limitMs)
+                            : Http3ClientErrors.noAnswer(limitMs));
         }
 
         private void fail(Throwable cause) {

@@ -136,7 +136,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void start(Listener<R> responseListener, Metadata metadata) {
         if (listener != null) {
-            throw new IllegalStateException("Already started");
+            throw new IllegalStateException("the call has already been started");
         }
         listener = responseListener;
         Metadata requestHeaders = new Metadata();
@@ -168,7 +168,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void request(int numMessages) {
         if (numMessages < 0) {
-            throw new IllegalArgumentException("numMessages must not be negative, is " + numMessages);
+            throw new IllegalArgumentException("numMessages must not be negative, but is " + numMessages);
         }
         loopQueue.add(() -> {
             requestedMessages += numMessages;
@@ -183,7 +183,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         cancelled.set(true);
         loopQueue.add(() -> fail(
                 message == null && cause == null
-                        ? status.withDescription("Call cancelled without message")
+                        ? status.withDescription("the client cancelled the call")
                         : message == null ? status : status.withDescription(message)));
     }
 
@@ -207,7 +207,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         try {
             frame = MessageWriter.frame(method.streamRequest(message), compressMessages ? compressor : null);
         } catch (StatusRuntimeException e) {
-            cancel("Failed to stream message", e);
+            cancel("failed to encode the request message", e);
             return;
         }
         if (pendingBytes.addAndGet(frame.length) >= readyThresholdBytes) {
@@ -251,14 +251,13 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         if (deadline != null) {
             long remainingNanos = deadline.timeRemaining(TimeUnit.NANOSECONDS);
             if (remainingNanos <= 0) {
-                fail(Status.DEADLINE_EXCEEDED.withDescription("ClientCall started after deadline exceeded"));
+                fail(Http3ClientErrors.startedAfterDeadline());
                 return;
             }
             deadlineTimer = connectionManager
                     .loop()
                     .schedule(
-                            () -> fail(Status.DEADLINE_EXCEEDED.withDescription("The deadline passed after "
-                                    + TimeUnit.NANOSECONDS.toMillis(remainingNanos) + " ms")),
+                            () -> fail(Http3ClientErrors.deadlineExceeded(TimeUnit.NANOSECONDS.toMillis(remainingNanos))),
                             remainingNanos,
                             TimeUnit.NANOSECONDS);
         }
@@ -360,7 +359,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         stream = null;
         onReadyNeeded.set(true);
         if (replayBuffer == null || ++refusals > REFUSALS_MAX) {
-            fail(Status.UNAVAILABLE.withDescription("The server refuses requests"));
+            fail(Http3ClientErrors.rejectedByServer());
         } else {
             connectionManager.resubmit(this);
         }
@@ -370,9 +369,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         if (encoding != null) {
             Decompressor codec = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (codec == null) {
-                throw Status.INTERNAL
-                        .withDescription("Can't find decompressor for " + encoding)
-                        .asRuntimeException();
+                throw Http3ClientErrors.unknownEncoding(encoding);
             }
             decompressor = codec == Codec.Identity.NONE ? null : codec;
         }
@@ -392,7 +389,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     void onTrailers(Status status, Metadata trailers) {
         replayBuffer = null;
         finalStatus = reader.isPartial() && status.isOk()
-                ? Status.INTERNAL.withDescription("The answer ends in the middle of a message")
+                ? Http3ClientErrors.truncatedResponse()
                 : status;
         finalTrailers = trailers;
         deliver();
@@ -486,9 +483,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
             } catch (StatusRuntimeException e) {
                 loopQueue.add(() -> fail(e.getStatus()));
             } catch (RuntimeException e) {
-                loopQueue.add(() -> fail(Status.CANCELLED
-                        .withDescription("A callback has failed")
-                        .withCause(e)));
+                loopQueue.add(() -> fail(Http3ClientErrors.listenerFailed(e)));
             }
         });
     }

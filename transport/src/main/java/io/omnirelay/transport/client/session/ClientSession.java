@@ -152,7 +152,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
                 stream.sendMessage(frame);
             } catch (IllegalStateException e) {
                 // The stream was closed meanwhile; onClose fails the calls.
-                stream.cancel("cannot write", e);
+                stream.cancel("failed to write to the session's stream", e);
             } finally {
                 synchronized (this) {
                     writing = false;
@@ -313,7 +313,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
         for (MultiplexedCall<?, ?> call : remainingCalls) {
             // The server never read this call's frame, so the call can safely be retried.
             if (call.frameNumber > framesReadByServer) {
-                StatusRuntimeException notProcessedError = Errors.toGrpc(notProcessedError());
+                StatusRuntimeException notProcessedError = Errors.toGrpc(ClientSessionErrors.nodeStopped());
                 call.end(
                         notProcessedError.getStatus(),
                         notProcessedError.getTrailers() == null ? new Metadata() : notProcessedError.getTrailers());
@@ -323,22 +323,12 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
         }
     }
 
-    private static RegistryException notProcessedError() {
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.NO_QUORUM, "the node stopped before it processed the call", "Ask another node.")
-                .setApplied(Applied.APPLIED_NO)
-                .build());
-    }
-
     /** Maps the stream's final status to UNAVAILABLE, because the outcome of a sent call is unknown. */
     private static Status outcomeUnknown(Status status) {
         if (status.getCode() == Status.Code.UNAVAILABLE) {
             return status;
         }
-        return Status.UNAVAILABLE
-                .withDescription("The session ended before the answer: " + status.getCode()
-                        + (status.getDescription() == null ? "" : " " + status.getDescription()))
-                .withCause(status.getCause());
+        return ClientSessionErrors.sessionEnded(status);
     }
 
     // --- Deadlines ---
@@ -388,7 +378,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
             scheduleDeadlineCheck(nextCheckNanos);
         }
         expiredCalls.forEach(call -> call.end(
-                Status.DEADLINE_EXCEEDED.withDescription("The call was not answered before its deadline"),
+                ClientSessionErrors.deadlineExceeded(),
                 new Metadata()));
         if (idle) {
             retire();

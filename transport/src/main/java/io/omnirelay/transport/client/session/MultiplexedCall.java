@@ -76,7 +76,7 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void start(Listener<R> responseListener, Metadata requestMetadata) {
         if (listener != null) {
-            throw new IllegalStateException("Already started");
+            throw new IllegalStateException("the call has already been started");
         }
         listener = responseListener;
         metadata = requestMetadata;
@@ -90,7 +90,7 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void sendMessage(Q request) {
         if (message != null) {
-            throw new IllegalStateException("A unary call has one message");
+            throw new IllegalStateException("a unary call can send only one request message");
         }
         message = request;
     }
@@ -99,11 +99,11 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
     public void halfClose() {
         Q request = message;
         if (request == null) {
-            end(Status.INTERNAL.withDescription("A unary call needs a message"), NO_TRAILERS);
+            end(ClientSessionErrors.missingMessage(), NO_TRAILERS);
             return;
         }
         if (deadline != null && deadline.isExpired()) {
-            end(Status.DEADLINE_EXCEEDED.withDescription("The call started after its deadline"), NO_TRAILERS);
+            end(ClientSessionErrors.startedAfterDeadline(), NO_TRAILERS);
             return;
         }
         if (context != Context.ROOT) {
@@ -112,7 +112,7 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
         try {
             payload = SessionPayload.encode(method.getRequestMarshaller(), request);
         } catch (StatusRuntimeException e) {
-            end(Status.CANCELLED.withCause(e).withDescription("Failed to stream message"), NO_TRAILERS);
+            end(ClientSessionErrors.encodingFailed(e), NO_TRAILERS);
             return;
         }
         dispatch(channel.sessionFor(payload.size()));
@@ -187,7 +187,7 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
         Status status = Status.CANCELLED.withCause(cause);
         cancel(
                 reason == null
-                        ? status.withDescription("Call cancelled without message")
+                        ? status.withDescription("the client cancelled the call")
                         : status.withDescription(reason));
     }
 
@@ -274,8 +274,7 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
         }
         Integer sizeLimit = options.getMaxInboundMessageSize();
         if (sizeLimit != null && sessionResponse.getPayload().size() > sizeLimit) {
-            status = Status.RESOURCE_EXHAUSTED.withDescription("The answer exceeds maximum size " + sizeLimit + ": "
-                    + sessionResponse.getPayload().size());
+            status = ClientSessionErrors.responseTooLarge(sessionResponse.getPayload().size(), sizeLimit);
         }
         if (status.isOk()) {
             // The call's response headers are those of the session's stream plus its own.

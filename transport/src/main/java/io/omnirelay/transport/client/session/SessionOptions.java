@@ -27,10 +27,10 @@ public record SessionOptions(
 
     public SessionOptions {
         if (callsInFlightMax < 1 || frameCallsMax < 1 || frameBytesMax < 1 || callBytesMax < 1 || answerBytesMax < 1) {
-            throw new IllegalArgumentException("limits must be positive");
+            throw new IllegalArgumentException("all call and size limits of a session must be positive");
         }
         if (idle.isNegative() || idle.isZero()) {
-            throw new IllegalArgumentException("idle must be positive: " + idle);
+            throw new IllegalArgumentException("the idle timeout must be positive: " + idle);
         }
     }
 

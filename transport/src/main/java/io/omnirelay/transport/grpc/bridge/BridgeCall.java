@@ -167,7 +167,7 @@ final class BridgeCall<Q, R> extends AbstractCall<Q, R> {
     @Override
     public void setCompression(String name) {
         if (headersSent) {
-            throw new IllegalStateException("sendHeaders has been called");
+            throw new IllegalStateException("compression cannot be set after sendHeaders has been called");
         }
         Compressor namedCompressor = CompressorRegistry.getDefaultInstance().lookupCompressor(name);
         if (namedCompressor == null) {

@@ -1,4 +1,5 @@
 package io.omnirelay.transport.grpc.bridge;
+import io.omnirelay.transport.internal.OverloadMessages;
 
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -102,7 +103,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
 
     private ChannelHandlerContext context() {
         if (ctx == null) {
-            throw new IllegalStateException("Not on a channel yet");
+            throw new IllegalStateException("the handler has not been added to a channel yet");
         }
         return ctx;
     }
@@ -139,14 +140,15 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
         // Reserve the stream's memory in the server's budget, and start its timeouts.
         input().open(ClientConnection.estimateStreamBytes(request.headers()));
         if (!request.method().equals(HttpMethod.POST)) {
-            reject(HttpResponseStatus.METHOD_NOT_ALLOWED, Status.INTERNAL.withDescription("gRPC needs POST"));
+            reject(HttpResponseStatus.METHOD_NOT_ALLOWED, Status.INTERNAL.withDescription("gRPC requires the method POST, but got " + request.method()));
             return;
         }
         if (headerBytes(request.headers()) > bridge.limits().headerBytesMax()) {
+            // Released clients recognize an oversized message by "exceeds N bytes" (see Errors.codeOf).
             reject(
                     HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
                     Status.RESOURCE_EXHAUSTED.withDescription(
-                            "The header exceeds " + bridge.limits().headerBytesMax() + " bytes (headerBytesMax)"));
+                            "the request header exceeds " + bridge.limits().headerBytesMax() + " bytes"));
             return;
         }
         ServerMethodDefinition<?, ?> method = bridge.findMethod(request.uri());
@@ -170,7 +172,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
                             context().executor());
         } catch (IllegalArgumentException e) {
             reject(Errors.toGrpc(RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), "Send a timeout such as 5S or 250m")));
+                    ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), "Correct or omit the header.")));
             return;
         }
         BridgeCall<?, ?> bridgeCall = new BridgeCall<>(this, method, request.headers(), context, bridge.executor());
@@ -218,7 +220,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
         if (!holdsInFlightSlot) {
             // Rejecting is safe for a single-message request: the service handles it only after the half-close, so it
             // has had no effect yet. A client stream may already have had one, so it gets a different error.
-            String message = "Too many requests are in flight (requestsInFlightMax)";
+            String message = OverloadMessages.TOO_MANY_REQUESTS;
             call.abort(
                     call.getMethodDescriptor().getType().clientSendsOneMessage()
                             ? Errors.toGrpc(InFlight.overloaded(message))

@@ -51,13 +51,13 @@ public final class GrpcStatus {
     /** Returns the status from the two trailers; UNKNOWN if the code is missing or not a number. */
     public static Status read(@Nullable CharSequence code, @Nullable CharSequence message) {
         if (code == null) {
-            return Status.UNKNOWN.withDescription("The answer has no grpc-status");
+            return WireErrors.missingStatus();
         }
         Status status;
         try {
             status = Status.fromCodeValue(Integer.parseInt(code.toString().strip()));
         } catch (NumberFormatException e) {
-            return Status.UNKNOWN.withDescription("grpc-status is not a number: " + code);
+            return WireErrors.malformedStatus(code);
         }
         return message == null ? status : status.withDescription(decode(message.toString()));
     }

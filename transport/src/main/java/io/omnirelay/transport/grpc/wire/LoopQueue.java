@@ -58,7 +58,7 @@ public final class LoopQueue {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("A step on the event loop failed unexpectedly", e);
+                LOG.error("An I/O task of a gRPC call failed unexpectedly; the call may not complete", e);
             }
         }
         flush.run();

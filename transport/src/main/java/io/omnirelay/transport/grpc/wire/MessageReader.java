@@ -74,14 +74,12 @@ public final class MessageReader {
 
     private void beginMessage() {
         if ((prefix[0] & 0xFE) != 0) {
-            throw Status.INTERNAL
-                    .withDescription("gRPC frame header malformed: reserved bits not zero")
-                    .asRuntimeException();
+            throw WireErrors.malformedFrameHeader();
         }
         long announcedLength =
                 (prefix[1] & 0xFFL) << 24 | (prefix[2] & 0xFF) << 16 | (prefix[3] & 0xFF) << 8 | (prefix[4] & 0xFF);
         if (announcedLength > messageBytesMax) {
-            throw tooLarge(announcedLength);
+            throw WireErrors.tooLarge(announcedLength, messageBytesMax);
         }
         length = (int) announcedLength;
         messageBytes = 0;
@@ -141,28 +139,17 @@ public final class MessageReader {
             return new KnownLengthStream(frame.bytes(), frame.bytes().length);
         }
         if (decompressor == null) {
-            throw Status.INTERNAL
-                    .withDescription("The message is compressed, but grpc-encoding names nothing")
-                    .asRuntimeException();
+            throw WireErrors.missingEncoding();
         }
         try (InputStream inflated = decompressor.decompress(new ByteArrayInputStream(frame.bytes()))) {
             byte[] bytes = inflated.readNBytes(messageBytesMax + 1);
             if (bytes.length > messageBytesMax) {
-                throw tooLarge(bytes.length);
+                throw WireErrors.tooLarge(bytes.length, messageBytesMax);
             }
             return new KnownLengthStream(bytes, bytes.length);
         } catch (IOException e) {
-            throw Status.INTERNAL
-                    .withDescription("The message cannot be decompressed")
-                    .withCause(e)
-                    .asRuntimeException();
+            throw WireErrors.decompressionFailed(e);
         }
-    }
-
-    private StatusRuntimeException tooLarge(long bytes) {
-        return Status.RESOURCE_EXHAUSTED
-                .withDescription("gRPC message exceeds maximum size " + messageBytesMax + ": " + bytes)
-                .asRuntimeException();
     }
 
     /** Exposes its length, which saves protobuf a copy. */

@@ -38,10 +38,7 @@ public final class MessageWriter {
             }
             return out.finish(compressor != null);
         } catch (IOException | RuntimeException e) {
-            throw Status.INTERNAL
-                    .withDescription("Failed to frame message")
-                    .withCause(e)
-                    .asRuntimeException();
+            throw WireErrors.encodingFailed(e);
         }
     }
 

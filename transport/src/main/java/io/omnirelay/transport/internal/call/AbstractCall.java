@@ -1,4 +1,5 @@
 package io.omnirelay.transport.internal.call;
+import io.omnirelay.transport.internal.OverloadMessages;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -49,16 +50,13 @@ import org.slf4j.LoggerFactory;
  * <p>The transport may call this class from any thread. The service calls it from one thread at a time.
  */
 public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
-    public static final String NO_REQUEST_MEMORY =
-            "Too many request bytes are in flight (requestBodyBytesInFlightMax, by default an"
-                    + " eighth of the heap); send fewer large requests at a time";
+    public static final String NO_REQUEST_MEMORY = OverloadMessages.NO_REQUEST_MEMORY;
 
     private static final Logger LOG = LoggerFactory.getLogger(AbstractCall.class);
 
     /** The parsed size that a request may always have, however small the memory pool is. */
     private static final long PARSED_BYTES_ALLOWED = 8 << 20;
 
-    private static final long RETRY_DELAY_MS = 1_000;
 
     /** A request message that has arrived, and is parsed when the service asks for it. */
     public interface Request<Q> {
@@ -131,22 +129,16 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     protected StatusRuntimeException unexpectedError(Throwable failure) {
         return failure instanceof StatusRuntimeException status
                 ? status
-                : Status.UNKNOWN
-                        .withDescription("Application error processing RPC")
-                        .asRuntimeException();
+                : CallErrors.serviceFailed();
     }
 
     /** Returns the error to send when the executor has rejected the call. */
     protected StatusRuntimeException executorRejectedError() {
-        return Status.UNAVAILABLE
-                .withDescription("The server is not accepting more requests")
-                .asRuntimeException();
+        return CallErrors.notAccepting();
     }
 
     protected StatusRuntimeException deadlineExceeded() {
-        return Status.DEADLINE_EXCEEDED
-                .withDescription("The call was not answered before its deadline")
-                .asRuntimeException();
+        return CallErrors.deadlineExceeded();
     }
 
     // --- Called by the transport ---
@@ -175,7 +167,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
 
     public final void receive(Request<Q> request) {
         if (requestReceived && method.getType().clientSendsOneMessage()) {
-            abort(invalidRequestError("The call has more than one request message"));
+            abort(CallErrors.extraMessage(this));
         } else if (events.add(request)) {
             dispatch();
         }
@@ -191,7 +183,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         }
         memoryClaim.clearWaitingForClient();
         if (!requestReceived && method.getType().clientSendsOneMessage()) {
-            abort(invalidRequestError("The call has no request message"));
+            abort(CallErrors.missingMessage(this));
         } else if (events.halfClose()) {
             dispatch();
         }
@@ -236,7 +228,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         if (finalState == State.CLOSED) {
             context.cancel(null);
         } else {
-            context.cancel(new CancellationException("The caller has cancelled the call or disconnected"));
+            context.cancel(new CancellationException("the caller has cancelled the call or disconnected"));
         }
         // Like the other methods that queue an event, this returns true if the caller must start delivering.
         return events.end();
@@ -257,29 +249,22 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     public final StatusRuntimeException invalidRequestError(String message) {
         // The message may quote the request, so it is sent to the caller but not logged.
         LOG.debug("Refused a malformed request for {}", method.getFullMethodName());
-        return Errors.toGrpc(error(ErrorCode.INVALID_REQUEST, message, "Check how the client encodes its requests")
-                .build());
+        return CallErrors.invalidRequest(this, message);
     }
 
     /** Returns the error for a call that exceeds the server's memory or concurrency limits. */
     public final StatusRuntimeException overloadedError(String message) {
         // Clients repeat a call that fails with OVERLOADED, which is safe only if the service has not seen it.
         return requestDelivered
-                ? Status.UNAVAILABLE.withDescription(message).asRuntimeException()
-                : Errors.toGrpc(error(ErrorCode.OVERLOADED, message, "Try again later")
-                        .setRetryDelay(RegistryException.millis(RETRY_DELAY_MS))
-                        .build());
+                ? CallErrors.overloadedAfterDelivery(message)
+                : CallErrors.overloaded(this, message);
     }
 
     /** Reserves memory that {@link Request#parse} is about to use, or throws the error for the client. */
     protected final void reserveMemory(long bytes) {
         // A request that needs more than three quarters of the pool is rejected for good, and not as overload.
         if (parsedBytes + bytes > Math.max(PARSED_BYTES_ALLOWED, memoryClaim.poolCapacity() / 4 * 3)) {
-            throw Errors.toGrpc(error(
-                            ErrorCode.LIMIT_EXCEEDED,
-                            "The request has too many values for the memory of this node",
-                            "Send fewer values at once, or give the node a larger heap")
-                    .build());
+            throw CallErrors.tooManyValues(this);
         }
         if (!memoryClaim.tryAdd(bytes)) {
             throw overloadedError(NO_REQUEST_MEMORY);
@@ -298,8 +283,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         try {
             return (Q) DeepMessages.merge(bytes, prototype.newBuilderForType()).build();
         } catch (IOException e) {
-            throw invalidRequestError("The request is not a valid "
-                    + prototype.getDescriptorForType().getFullName() + ": " + e.getMessage());
+            throw CallErrors.malformedMessage(this, prototype.getDescriptorForType(), e);
         }
     }
 
@@ -308,7 +292,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     @Override
     public final void request(int numMessages) {
         if (numMessages < 1) {
-            throw new IllegalArgumentException("numMessages must be positive, is " + numMessages);
+            throw new IllegalArgumentException("numMessages must be positive, but is " + numMessages);
         }
         if (events.request(numMessages)) {
             dispatch();
@@ -335,14 +319,14 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
             return;
         }
         if (messageSent && method.getType().serverSendsOneMessage()) {
-            abort(logInternalError("Too many responses", null));
+            abort(logInternalError("the server produced more than one response to a unary call", null));
             return;
         }
         messageSent = true;
         try {
             writeMessage(message);
         } catch (RuntimeException | Error e) {
-            abort(logInternalError("The response cannot be encoded", e));
+            abort(logInternalError("the response cannot be encoded", e));
             throwIfFatal(e);
         }
     }
@@ -350,10 +334,10 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     @Override
     public final void close(Status status, Metadata trailers) {
         if (!isClosed() && status.isOk() && !messageSent && method.getType().serverSendsOneMessage()) {
-            abort(logInternalError("Completed without a response", null));
+            abort(logInternalError("the server completed the call without a response", null));
         } else if (state.compareAndSet(State.OPEN, State.CLOSED)) {
             if (status.getCause() != null && status.getCode() == Status.Code.UNKNOWN) {
-                LOG.error("{} failed unexpectedly", method.getFullMethodName(), status.getCause());
+                LOG.error("Call to {} failed unexpectedly", method.getFullMethodName(), status.getCause());
             }
             finish(status, trailers);
         }
@@ -369,7 +353,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
             state.set(State.CANCELLED);
             try {
                 writeStatus(
-                        logInternalError("The response cannot be encoded", e).getStatus(), new Metadata());
+                        logInternalError("the response cannot be encoded", e).getStatus(), new Metadata());
             } catch (RuntimeException | Error secondFailure) {
                 reset();
             }
@@ -378,7 +362,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     }
 
     private StatusRuntimeException logInternalError(String message, @Nullable Throwable cause) {
-        LOG.error("{}: {}", method.getFullMethodName(), message, cause);
+        LOG.error("Call to {} failed with an internal error: {}", method.getFullMethodName(), message, cause);
         return Status.INTERNAL.withDescription(message).asRuntimeException();
     }
 
@@ -474,7 +458,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         if (context.isCancelled() && failure instanceof StatusRuntimeException) {
             LOG.debug("{} failed after the call was cancelled", method.getFullMethodName(), failure);
         } else {
-            LOG.error("{} failed unexpectedly", method.getFullMethodName(), failure);
+            LOG.error("Call to {} failed unexpectedly", method.getFullMethodName(), failure);
         }
         abort(unexpectedError(failure));
     }

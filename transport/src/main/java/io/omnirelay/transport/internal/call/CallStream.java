@@ -38,7 +38,7 @@ public final class CallStream {
     public static final Context.Key<CallStream> CURRENT = Context.key("stream");
 
     private static final String NO_STREAM_MEMORY =
-            "The node has no memory for more streams, and this connection holds more than the others";
+            "the node has no memory for more streams, and this connection is among its heaviest users";
 
     /** Reading pauses while this many bytes of messages wait for the service. */
     private static final int READ_AHEAD_BYTES = 64 << 10;
@@ -137,9 +137,7 @@ public final class CallStream {
         if (encoding != null && !encoding.equals(Codec.Identity.NONE.getMessageEncoding())) {
             decompressor = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (decompressor == null) {
-                newCall.abort(Status.UNIMPLEMENTED
-                        .withDescription("Can't find decompressor for " + encoding)
-                        .asRuntimeException());
+                newCall.abort(CallErrors.unknownEncoding(encoding));
             }
         }
         newCall.start();
@@ -227,24 +225,21 @@ public final class CallStream {
     /** Decompresses a message on the call's executor, reserving memory as the output grows. */
     private ByteString inflate(AbstractCall<?, ?> targetCall, MessageReader.Frame frame) {
         if (decompressor == null) {
-            throw targetCall.invalidRequestError("The message is compressed, but grpc-encoding names no compression");
+            throw CallErrors.missingEncoding(targetCall);
         }
         try (InputStream in = decompressor.decompress(new ByteArrayInputStream(frame.bytes()))) {
             ByteString.Output out = ByteString.newOutput();
             byte[] chunk = new byte[INFLATE_CHUNK_BYTES];
             for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                 if (out.size() + count > limits.requestBodyBytesMax()) {
-                    throw Status.RESOURCE_EXHAUSTED
-                            .withDescription(
-                                    "Decompressed gRPC message exceeds maximum size " + limits.requestBodyBytesMax())
-                            .asRuntimeException();
+                    throw CallErrors.decompressedTooLarge(limits.requestBodyBytesMax());
                 }
                 targetCall.reserveMemory(count);
                 out.write(chunk, 0, count);
             }
             return out.toByteString();
         } catch (IOException e) {
-            throw targetCall.invalidRequestError("The message cannot be decompressed: " + e.getMessage());
+            throw CallErrors.decompressionFailed(targetCall, e);
         }
     }
 
@@ -258,7 +253,7 @@ public final class CallStream {
         }
         streamMemory.clearWaitingForClient();
         if (messageReader.isPartial()) {
-            call.abort(call.invalidRequestError("The request ends in the middle of a message"));
+            call.abort(CallErrors.truncatedMessage(call));
         } else {
             call.halfClose();
         }
@@ -341,12 +336,7 @@ public final class CallStream {
                 && awaitingRequest
                 && nowNanos - openedNanos >= limits.bodyTimeout().toNanos()) {
             reader = null;
-            call.abort(Errors.toGrpc(call.error(
-                            ErrorCode.INVALID_REQUEST,
-                            "The request did not arrive within "
-                                    + limits.bodyTimeout().toMillis() + " ms (bodyTimeout)",
-                            "Send the request and close the stream right after its headers")
-                    .build()));
+            call.abort(CallErrors.requestTimedOut(call, limits.bodyTimeout()));
         }
     }
 

@@ -72,7 +72,7 @@ public final class ConnectionTable {
         int max = limits.spareConnections() == 0
                 ? Integer.MAX_VALUE
                 : Math.max(limits.connectionsMax(), (int) fitIntoHeap);
-        return new ConnectionTable(max, limits.spareConnections(), "the size of the heap", events);
+        return new ConnectionTable(max, limits.spareConnections(), "the limit for this heap size", events);
     }
 
     /** Creates a table whose connections also count in this one. */
@@ -102,7 +102,7 @@ public final class ConnectionTable {
                     events.connectionRefused(slot.remote(), Refusal.TOO_MANY, table.description);
                     return null;
                 }
-                table.evict(table.unowned.largest().iterator().next(), "it was closed to make room for a new one");
+                table.evict(table.unowned.largest().iterator().next(), "this connection was closed to admit a new one");
             }
             enter(slot);
         }
@@ -149,7 +149,7 @@ public final class ConnectionTable {
             return false;
         }
         ConnectionSlot victim = Collections.min(largest, ConnectionSlot.LEAST_USED_FIRST);
-        evict(victim, "it was closed because " + victim.owner + " has " + largest.size() + " of them");
+        evict(victim, "this connection was closed because " + victim.owner + " has " + largest.size() + " of them");
         return true;
     }
 

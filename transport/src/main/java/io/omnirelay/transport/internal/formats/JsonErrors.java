@@ -71,13 +71,13 @@ final class JsonErrors {
             // The JSON path "$" means that the error is outside the document's top-level value.
             boolean isAtTopLevel = message.lines().findFirst().orElse("").endsWith(" path $");
             return isAtTopLevel
-                    ? "there is text outside the JSON value, and a document holds one"
+                    ? "there is text outside the JSON value; a document must contain exactly one value"
                     : "unexpected character";
         }
         return switch (problem) {
             case "Unterminated object", "Unterminated array" -> "a comma or a closing bracket is missing before this";
             case "End of input" -> "the text ends too early; a value or a closing bracket is missing";
-            case "Invalid escape sequence" -> "a backslash begins no valid escape; write a backslash as \\\\";
+            case "Invalid escape sequence" -> "invalid escape sequence; write a backslash as \\\\";
             default -> problem;
         };
     }

@@ -105,7 +105,7 @@ public final class YamlCheck {
             if (pathChars > TextLimits.PATH_CHARS_MAX) {
                 throw limitExceeded(
                         start,
-                        "the full keys of all values have more than " + TextLimits.PATH_CHARS_MAX + " characters");
+                        "the key paths of all values add up to more than " + TextLimits.PATH_CHARS_MAX + " characters");
             }
             parser.getEvent();
         }
@@ -117,7 +117,7 @@ public final class YamlCheck {
     private NodeSize checkNode(int depth) {
         NodeEvent event = (NodeEvent) parser.getEvent();
         if (depth > TextLimits.YAML_DEPTH_MAX) {
-            throw limitExceeded(event.getStartMark(), "it is more than " + TextLimits.YAML_DEPTH_MAX + " levels deep");
+            throw limitExceeded(event.getStartMark(), "the document is nested more than " + TextLimits.YAML_DEPTH_MAX + " levels deep");
         }
         if (event instanceof AliasEvent) {
             return checkAlias(event, depth);
@@ -213,7 +213,7 @@ public final class YamlCheck {
             }
             NodeSize value = checkNode(depth + 1);
             if (key.isMergeKey && !value.isMergeable) {
-                recordError(position, "<< must refer to mappings");
+                recordError(position, "the merge key << must refer to mappings");
             }
             mapping.add(value, keyChars);
         }

@@ -16,7 +16,7 @@ public final class YamlErrors {
     static final String MAVEN_PLACEHOLDER = "@[\\w.-]++@";
     static final String MAVEN_PLACEHOLDER_MESSAGE = "a Maven placeholder such as @name@ has not been replaced;"
             + " use the file that the build writes to target/classes, or put the value in quotes";
-    public static final String TEMPLATE_MESSAGE = "this is a template, as for Helm, Go or Jinja;"
+    public static final String TEMPLATE_MESSAGE = "this is a template (Helm, Go or Jinja);"
             + " render it first, or put a value with a template expression in quotes";
 
     private static final Pattern MAVEN_PLACEHOLDER_PATTERN = Pattern.compile(MAVEN_PLACEHOLDER);
@@ -80,7 +80,7 @@ public final class YamlErrors {
             return "the text has the markers of a merge conflict; resolve it first";
         }
         if (problem.contains("escape")) {
-            return "a backslash in double quotes begins no valid escape; use single quotes, or write it as \\\\";
+            return "invalid escape sequence in double quotes; use single quotes, or write a backslash as \\\\";
         }
         if (problem.contains("cannot start any token") || problem.contains("scanning an alias")) {
             int contextOffset = offsetOf(text, contextMark);

@@ -46,7 +46,7 @@ public final class YamlWriter {
     /** Converts JSON to YAML in block style. The text ends with a line feed. */
     public static String fromJson(String json) {
         return serialize(toBlockStyle(JsonNodeParser.parse(json, Integer.MAX_VALUE)
-                .orElseThrow(() -> new IllegalArgumentException("not JSON: " + json))));
+                .orElseThrow(() -> new IllegalArgumentException("the text is not valid JSON: " + json))));
     }
 
     /** Returns a string node that is always written in double quotes. */

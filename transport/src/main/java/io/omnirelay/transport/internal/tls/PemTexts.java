@@ -68,7 +68,7 @@ public final class PemTexts {
             return;
         }
         if (pem.isBlank()) {
-            throw new IllegalArgumentException(file + ": There is no certificate, because the file is empty");
+            throw new IllegalArgumentException(file + ": there is no certificate, because the file is empty");
         }
         try {
             Pem.certificates(pem);

@@ -1,0 +1,99 @@
+package io.omnirelay.transport.client.http3;
+import io.grpc.Status;
+import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
+import io.omnirelay.transport.grpc.wire.GrpcStatus;
+import org.jspecify.annotations.Nullable;
+import io.grpc.StatusRuntimeException;
+
+/** The errors of the HTTP/3 client. */
+final class Http3ClientErrors {
+    private Http3ClientErrors() {}
+
+    // --- Connections ---
+
+    static Http3ConnectException handshakeTimedOut(long timeoutMs) {
+        return new Http3ConnectException(Kind.TIMEOUT, "the handshake did not complete within " + timeoutMs + " ms", null);
+    }
+
+    static Http3ConnectException noAnswer(long timeoutMs) {
+        return new Http3ConnectException(Kind.NO_ANSWER, "no answer within " + timeoutMs + " ms", null);
+    }
+
+    static Http3ConnectException connectAfterShutdown() {
+        return new Http3ConnectException(Kind.OTHER, "the channel was shut down", null);
+    }
+
+    static Status connectFailed(ChannelSettings settings, Http3ConnectException cause) {
+        return Status.UNAVAILABLE.withDescription("failed to connect to " + settings.host() + ":" + settings.port() + " over HTTP/3: " + cause.getMessage()).withCause(cause);
+    }
+
+    static Status connectionLost(@Nullable Throwable cause) {
+        return Status.UNAVAILABLE.withDescription("the HTTP/3 connection was lost" + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage())).withCause(cause);
+    }
+
+    // --- Calls ---
+
+    static Status tooManyWaitingCalls(int callsMax) {
+        return Status.RESOURCE_EXHAUSTED.withDescription("more than " + callsMax + " calls are waiting for an HTTP/3 stream; send fewer concurrent calls");
+    }
+
+    static Status startedAfterDeadline() {
+        return Status.DEADLINE_EXCEEDED.withDescription("the call started after its deadline");
+    }
+
+    static Status deadlineExceeded(long timeoutMs) {
+        return Status.DEADLINE_EXCEEDED.withDescription("the call did not complete within its deadline of " + timeoutMs + " ms");
+    }
+
+    static Status rejectedByServer() {
+        return Status.UNAVAILABLE.withDescription("the server rejected the request without processing it, and may be shutting down");
+    }
+
+    static Status listenerFailed(Throwable cause) {
+        return Status.CANCELLED.withDescription("the call was cancelled because the client's response callback threw an exception").withCause(cause);
+    }
+
+    static Status streamReset(Status status, long errorCode) {
+        return status.withDescription("the server reset the stream with HTTP/3 error code 0x" + Long.toHexString(errorCode));
+    }
+
+    static Status streamFailed(Throwable cause) {
+        return Status.INTERNAL.withDescription("the HTTP/3 stream failed unexpectedly").withCause(cause);
+    }
+
+    // --- Invalid responses ---
+
+    static Status notGrpc(int httpStatus, @Nullable CharSequence contentType) {
+        return GrpcStatus.ofHttp(httpStatus).augmentDescription("expected a gRPC response, but got content type " + contentType);
+    }
+
+    static Status malformedResponse(Throwable cause) {
+        return Status.INTERNAL.withDescription("the response is not valid HTTP/3: " + cause.getMessage()).withCause(cause);
+    }
+
+    static Status missingResponse() {
+        return Status.UNAVAILABLE.withDescription("the server closed the stream without a response");
+    }
+
+    static Status missingTrailers() {
+        return Status.UNKNOWN.withDescription("the response ended without gRPC trailers");
+    }
+
+    static Status truncatedResponse() {
+        return Status.INTERNAL.withDescription("the response ended in the middle of a message");
+    }
+
+    // --- Worded as in grpc-java, so that all transports report the same ---
+
+    static Status channelShutDown() {
+        return Status.UNAVAILABLE.withDescription("Channel shutdown invoked");
+    }
+
+    static Status channelShutDownNow() {
+        return Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked");
+    }
+
+    static StatusRuntimeException unknownEncoding(CharSequence encoding) {
+        return Status.INTERNAL.withDescription("Can't find decompressor for " + encoding).asRuntimeException();
+    }
+}

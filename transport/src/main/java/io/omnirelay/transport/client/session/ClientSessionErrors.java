@@ -1,0 +1,39 @@
+package io.omnirelay.transport.client.session;
+import io.grpc.Status;
+import io.meshkit.v1.ErrorDetail.Applied;
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.ErrorCode;
+
+/** The errors with which a client ends a call in a session. */
+final class ClientSessionErrors {
+    private ClientSessionErrors() {}
+
+    static RegistryException nodeStopped() {
+        return new RegistryException(RegistryException.detail(ErrorCode.NO_QUORUM, "the node stopped before it processed the call", "Retry on another node.").setApplied(Applied.APPLIED_NO).build());
+    }
+
+    static Status sessionEnded(Status status) {
+        return Status.UNAVAILABLE.withDescription("the session ended before the response arrived: " + status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription())).withCause(status.getCause());
+    }
+
+    static Status deadlineExceeded() {
+        return Status.DEADLINE_EXCEEDED.withDescription("the call did not complete before its deadline");
+    }
+
+    static Status startedAfterDeadline() {
+        return Status.DEADLINE_EXCEEDED.withDescription("the call started after its deadline");
+    }
+
+    static Status missingMessage() {
+        return Status.INTERNAL.withDescription("the call has no request message");
+    }
+
+    static Status encodingFailed(Throwable cause) {
+        return Status.CANCELLED.withDescription("failed to encode the request message").withCause(cause);
+    }
+
+    // Errors.codeOf recognizes an oversized message by grpc-java's phrase "exceeds maximum size".
+    static Status responseTooLarge(int bytes, int bytesMax) {
+        return Status.RESOURCE_EXHAUSTED.withDescription("the response of " + bytes + " bytes exceeds maximum size " + bytesMax);
+    }
+}
