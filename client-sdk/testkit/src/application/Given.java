@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 
 /** What the examples of the docs take for granted. */
 class Given {
+    String[] args;
     MeshKitClient client;
     MeterRegistry meterRegistry;
     OpenTelemetry openTelemetry;

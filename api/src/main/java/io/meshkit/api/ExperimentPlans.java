@@ -47,7 +47,9 @@ public final class ExperimentPlans {
         if (fault == ExperimentFault.EXPERIMENT_FAULT_TRANSPORT
                 ? !List.of("http3", "http2", "grpc").contains(plan.getTransport())
                 : !plan.getTransport().isEmpty()) {
-            onProblem.accept("transport", "transport must be http3, http2 or grpc for a transport fault, and omitted for other faults");
+            onProblem.accept(
+                    "transport",
+                    "transport must be http3, http2 or grpc for a transport fault, and omitted for other faults");
         }
     }
 

@@ -1,5 +1,4 @@
 package io.meshkit.bench;
-import java.io.PrintWriter;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -11,6 +10,7 @@ import io.meshkit.bench.run.RunCommand;
 import io.meshkit.bench.run.TransportsCommand;
 import io.meshkit.bench.run.WatchCommand;
 import io.meshkit.bench.run.XdsCommand;
+import java.io.PrintWriter;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;

@@ -1,10 +1,12 @@
 package io.meshkit.bench;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.StringWriter;
-import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.meshkit.api.ErrorCode;
 import java.io.PrintWriter;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.StringWriter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MainTest {
     @ParameterizedTest

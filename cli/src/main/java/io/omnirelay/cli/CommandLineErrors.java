@@ -1,10 +1,11 @@
 package io.omnirelay.cli;
-import io.meshkit.v1.ErrorDetail;
-import picocli.CommandLine.ParameterException;
-import java.io.IOException;
-import io.omnirelay.cli.output.FileErrors;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.output.FileErrors;
+import java.io.IOException;
+import picocli.CommandLine.ParameterException;
 
 /** The errors of the command line itself, as opposed to those of a particular command. */
 final class CommandLineErrors {
@@ -14,7 +15,11 @@ final class CommandLineErrors {
 
     static ErrorDetail usage(ParameterException error, String suggestion) {
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
-        return RegistryException.detail(ErrorCode.INVALID_REQUEST, String.valueOf(error.getMessage()), suggestion + "See " + command + " --help").build();
+        return RegistryException.detail(
+                        ErrorCode.INVALID_REQUEST,
+                        String.valueOf(error.getMessage()),
+                        suggestion + "See " + command + " --help")
+                .build();
     }
 
     static RegistryException unsupportedShell(String shell) {
@@ -25,13 +30,18 @@ final class CommandLineErrors {
     }
 
     static ErrorDetail toolNotInstalled(String tool) {
-        return RegistryException.detail(ErrorCode.INVALID_REQUEST,
-                "omnirelay " + tool + " is a test tool, and the test tools are not installed",
-                "Install the full meshkit-registry package, which includes them; see" + " docs/operations/install.md.").build();
+        return RegistryException.detail(
+                        ErrorCode.INVALID_REQUEST,
+                        "omnirelay " + tool + " is a test tool, and the test tools are not installed",
+                        "Install the full meshkit-registry package, which includes them; see"
+                                + " docs/operations/install.md.")
+                .build();
     }
 
     static ErrorDetail outputLost(String reason) {
-        return internal("the output could not be written: " + reason, "The command took effect, but part of its output is lost.");
+        return internal(
+                "the output could not be written: " + reason,
+                "The command took effect, but part of its output is lost.");
     }
 
     static ErrorDetail io(IOException error) {
@@ -43,6 +53,8 @@ final class CommandLineErrors {
     }
 
     private static ErrorDetail internal(String message, String hint) {
-        return RegistryException.detail(ErrorCode.INTERNAL, message, hint).setApplied(ErrorDetail.Applied.APPLIED_UNSPECIFIED).build();
+        return RegistryException.detail(ErrorCode.INTERNAL, message, hint)
+                .setApplied(ErrorDetail.Applied.APPLIED_UNSPECIFIED)
+                .build();
     }
 }

@@ -1,7 +1,5 @@
 package io.omnirelay.cli;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.Streams;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
@@ -38,8 +36,7 @@ final class CompletionCommand implements Callable<Integer> {
             // In zsh the script calls bashcompinit, which needs compinit first.
             case "zsh" -> streams.out().print("autoload -U +X compinit && compinit\n" + script);
             case "powershell" -> streams.out().print(PowerShellCompletion.script(tree));
-            default ->
-                throw CommandLineErrors.unsupportedShell(shell);
+            default -> throw CommandLineErrors.unsupportedShell(shell);
         }
         return 0;
     }

@@ -1,11 +1,8 @@
 package io.omnirelay.cli;
-import io.omnirelay.cli.startup.HelpPageWriter;
-import java.nio.file.Path;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
-import io.omnirelay.cli.platform.Platform;
 import io.omnirelay.cli.console.ConsoleCommand;
 import io.omnirelay.cli.context.BuildVersion;
 import io.omnirelay.cli.context.ContextCommand;
@@ -13,14 +10,15 @@ import io.omnirelay.cli.context.VersionCommand;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.output.ErrorPrinter;
 import io.omnirelay.cli.output.FailureRecordingStream;
-import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.platform.Platform;
 import io.omnirelay.cli.probe.ProbeCommand;
 import io.omnirelay.cli.quorum.DoctorCommand;
 import io.omnirelay.cli.quorum.QuorumCommand;
 import io.omnirelay.cli.quorum.TopCommand;
 import io.omnirelay.cli.server.ServerCommand;
 import io.omnirelay.cli.startup.HeadStart;
+import io.omnirelay.cli.startup.HelpPageWriter;
 import io.omnirelay.transport.client.LastConnection;
 import io.omnirelay.transport.json.Suggestions;
 import java.io.FileDescriptor;
@@ -30,6 +28,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -105,7 +104,10 @@ public final class Main implements HelpPageWriter {
 
     private Main() {}
 
-@Override public void writeHelpPages(Path directory) throws IOException { HelpPages.write(directory); }
+    @Override
+    public void writeHelpPages(Path directory) throws IOException {
+        HelpPages.write(directory);
+    }
 
     /** Runs the command line and exits with its code. */
     public static void main(String[] args) {

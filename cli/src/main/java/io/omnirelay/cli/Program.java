@@ -1,6 +1,6 @@
 package io.omnirelay.cli;
-import io.omnirelay.cli.installation.Installation;
 
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli;
-import io.omnirelay.cli.startup.HeadStart;
 
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.startup.HeadStart;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,5 @@
 package io.omnirelay.cli;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.output.ErrorPrinter;
 import io.omnirelay.cli.output.Streams;

@@ -300,7 +300,7 @@ class CertificateIT {
                 cli.run("mesh", "bootstrap", "renew", workload.files().toString());
 
         assertThat(refused.exitCode()).isEqualTo(3);
-        assertThat(refused.err()).contains("batch last, by which it was made, was revoked");
+        assertThat(refused.err()).contains("batch last was revoked");
         assertThat(workload.serial()).isEqualTo(serial);
         try (MeshKitClient client = workload.client(TransportMode.AUTO)) {
             good(client);
@@ -338,7 +338,7 @@ class CertificateIT {
                     RegistryException.class,
                     () -> another.call(BootstrapServiceGrpc.getRenewCertificateMethod(), request));
             assertThat(stolen.code()).isEqualTo(ErrorCode.FORBIDDEN);
-            assertThat(stolen).hasMessageContaining("not signed by the requested key");
+            assertThat(stolen).hasMessageContaining("signature is not valid for the requested key");
         }
     }
 

@@ -132,7 +132,7 @@ class DoctorIT {
             assertThat(down.exitCode()).isEqualTo(9);
             assertThat(found(down, "member")).containsExactly("warning node-1");
             assertThat(found(down, "ports")).containsExactly("warning node-1");
-            assertThat(down.out()).contains("another program has port " + other.getLocalPort());
+            assertThat(down.out()).contains("another program is using port " + other.getLocalPort());
             assertThat(found(down, "certificate")).contains("well node-1");
         }
     }

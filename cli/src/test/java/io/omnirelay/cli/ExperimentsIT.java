@@ -216,7 +216,7 @@ class ExperimentsIT {
     @Order(4)
     void guards_holdInADryRunToo_andTheSettingIsAudited() throws Exception {
         String dryRun = "mesh experiments start restart --reason test --dry-run";
-        assertThat(said(dryRun + " --target leader,follower")).contains("no minority");
+        assertThat(said(dryRun + " --target leader,follower")).contains("not a minority");
         assertThat(said(dryRun + " --context", path("reader"))).contains("mesh.admin");
         assertThat(said(experiment("restart").replace(" --yes", ""))).contains("not confirmed");
 
@@ -237,11 +237,11 @@ class ExperimentsIT {
         String leader = client.quorum().status().getLeader();
         String target = leader.equals("node-1") ? "node-2" : "node-1";
         ok(experiment("loss --percent 100 --for 15m --no-wait --target " + target));
-        await("refused by experiment", "mesh probes list --timeout 1s --node " + target);
+        await("refused by chaos experiment", "mesh probes list --timeout 1s --node " + target);
 
         kill(leader);
 
-        await("the steady state broke", "mesh experiments status");
+        await("the steady-state check failed", "mesh experiments status");
         awaitFault(target, false);
         assertThat(said("mesh experiments start restart --reason test --yes --target " + target))
                 .contains(leader + " does not answer");

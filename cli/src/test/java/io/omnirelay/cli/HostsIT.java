@@ -1,11 +1,11 @@
 package io.omnirelay.cli;
-import io.omnirelay.cli.installation.Installation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.meshkit.process.NodeProcess;
 import io.meshkit.testing.Await;
+import io.omnirelay.cli.installation.Installation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -63,7 +63,7 @@ class JoinIT {
 
         Cli.Result unattested = join(token, server(1), "no", "--spiffe-id", gw1, "--fact", "host=edge-8");
         assertThat(unattested.exitCode()).isEqualTo(3);
-        assertThat(unattested.err()).contains("another host");
+        assertThat(unattested.err()).contains("the attested value of host");
 
         Cli.Result joined = join(token, server(1), "gw", "--spiffe-id", gw1, "--fact", "host=edge-7");
         assertThat(joined.exitCode()).as(joined.err()).isZero();
@@ -113,7 +113,9 @@ class JoinIT {
                 Files.writeString(directory.resolve("forged"), text.substring(0, text.length() - 64) + "0".repeat(64));
         Cli.Result wrong = join(forged, server(1), "wrong");
         assertThat(wrong.exitCode()).isEqualTo(3);
-        assertThat(wrong.err()).contains("is not of the quorum").contains("the token was not sent");
+        assertThat(wrong.err())
+                .contains("does not match the fingerprint in the join token")
+                .contains("the token was not sent");
 
         Path revoked = issue("revoked", "--role", "gateway", "--peer", "gw-9", "--batch", "rack");
         cli.ok("mesh", "bootstrap", "revoke-token", "--batch", "rack", "--yes");

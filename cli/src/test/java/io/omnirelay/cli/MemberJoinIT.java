@@ -1,5 +1,4 @@
 package io.omnirelay.cli;
-import io.omnirelay.cli.installation.Installation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -14,6 +13,7 @@ import io.meshkit.client.TransportMode;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerServiceGrpc;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.tls.TrustedCas;
@@ -119,7 +119,7 @@ class MemberJoinIT {
         refusals(token);
 
         // Cut off after the certificate was decided: the same again has the same certificate.
-        refused(join("node-4", token, BASE_PORT, "--host", "10.9.9.9"), 2, "the certificate is not lost");
+        refused(join("node-4", token, BASE_PORT, "--host", "10.9.9.9"), 2, "You do not need a new join token");
         assertThat(host()).doesNotExist();
         Cli.Result made = join("node-4", token, BASE_PORT + 10);
         assertThat(made.exitCode()).as(made.err()).isZero();
@@ -198,7 +198,7 @@ class MemberJoinIT {
         refused(
                 cli.run("mesh", "bootstrap", "issue-token", "--member", "node-4", "--host", "h"),
                 ErrorCode.ALREADY_EXISTS.exitCode(),
-                "is a member of the quorum already");
+                "is already a member of the quorum");
 
         cli.ok("quorum", "members", "remove", "node-4", "--yes");
         assertThat(cli.ok("quorum", "members", "list").lines()).noneMatch(line -> line.startsWith("node-4 "));
@@ -249,7 +249,7 @@ class MemberJoinIT {
                         "--out",
                         directory.resolve("workload").toString()),
                 3,
-                "is for a member of the quorum, node-4");
+                "is for the quorum member node-4");
         Path workload = issue("workload-token", "--role", "gateway", "--spiffe-id", "workload/gateway/node-4");
         refused(join("node-4", workload, BASE_PORT), 3, "is for spiffe://");
         Path revoked = issue("revoked", "--member", "node-4", "--host", "127.0.0.1", "--batch", "rack");
@@ -258,7 +258,7 @@ class MemberJoinIT {
         refused(
                 cli.run("mesh", "bootstrap", "issue-token", "--member", "node-1", "--host", "h"),
                 ErrorCode.ALREADY_EXISTS.exitCode(),
-                "is a member of the quorum already");
+                "is already a member of the quorum");
         assertThat(cli.ok("mesh", "bootstrap", "tokens", "--search", "node/node-4"))
                 .contains("0/1");
     }

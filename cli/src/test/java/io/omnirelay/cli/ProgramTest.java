@@ -1,5 +1,4 @@
 package io.omnirelay.cli;
-import io.omnirelay.cli.installation.Installation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meshkit.api.RegistryException;
 import io.meshkit.jepsen.cluster.Distribution;
 import io.omnirelay.cli.installation.AotCache;
+import io.omnirelay.cli.installation.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -274,7 +274,7 @@ class QuorumIT {
         removed.onExit().get(60, TimeUnit.SECONDS);
 
         assertThat(cli.ok("quorum", "status"))
-                .contains("still names node-3")
+                .contains("still lists node-3")
                 .doesNotContain("\nnode-3 ")
                 .doesNotContain("down");
         long said = Files.size(data.resolve("node-3/log/console.log"));

@@ -122,7 +122,7 @@ class RecoveredTrustIT {
         recover("backups", "--lost-renewals", "none");
         assertWork("quorum", "token");
         assertThat(cli.run("mesh", "whoami", "--context", path("workload")).err())
-                .contains("a recovery has lost its record");
+                .contains("recovery lost the record");
     }
 
     @Test

@@ -100,8 +100,8 @@ class RegionsIT {
     }
 
     private void refuseBadInput() {
-        assertThat(typed(6, "quorum up --regions eu,ap")).contains("was made with --regions eu,us");
-        assertThat(typed(2, "quorum down --node node-1")).contains("Name the region");
+        assertThat(typed(6, "quorum up --regions eu,ap")).contains("was created with --regions eu,us");
+        assertThat(typed(2, "quorum down --node node-1")).contains("Specify the region");
         assertThat(typed(6, "mesh replication add ap --from-context @regions/us"))
                 .contains("already the region us");
         assertThat(typed(6, "mesh clusters failback --yes" + WHY)).contains("eu has always been the primary");
@@ -166,7 +166,7 @@ class RegionsIT {
 
     private void comeBack() throws Exception {
         assertThat(typed(0, UP)).contains("eu is the primary");
-        until("mesh replication status", "us is invalidated, with 1 change");
+        until("mesh replication status", "us is invalidated: it stopped replicating because it has 1 change");
         assertThat(typed(0, "mesh replication lost"))
                 .contains("why-unreplicated")
                 .doesNotContain("why-third");
@@ -196,7 +196,7 @@ class RegionsIT {
         typed(0, "mesh snapshot restore @mesh.backup --replace --former @former.backup" + WHY + AT_EU);
         typed(0, "mesh replication start other" + AT_EU);
         assertThat(typed(6, "mesh replication add us --from-context @regions/us" + AT_EU))
-                .contains("no loops");
+                .contains("only one replication group");
         assertThat(typed(0, "quorum down --grace 1")).contains("eu/node-1 ", "us/node-1 ");
     }
 }

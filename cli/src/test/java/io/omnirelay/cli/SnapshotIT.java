@@ -232,13 +232,13 @@ class SnapshotIT {
         byte[] changed = whole.clone();
         changed[whole.length / 2] ^= 1;
         refused(changed, 1, "is damaged");
-        refused(Arrays.copyOf(whole, whole.length - 9), 1, "is damaged: it ends too early");
-        refused(Arrays.copyOf(whole, 40), 1, "is damaged: it ends too early");
+        refused(Arrays.copyOf(whole, whole.length - 9), 1, "is damaged: the file is truncated");
+        refused(Arrays.copyOf(whole, 40), 1, "is damaged: the file is truncated");
         refused(new byte[0], 2, "is not a backup");
         refused("apiVersion: meshkit.io/v1\nkind: Mesh\n".getBytes(StandardCharsets.UTF_8), 2, "is not a backup");
         byte[] newer = whole.clone();
         newer["MESHKIT BACKUP ".length()] = '3';
-        refused(newer, 2, "has format 3, and this version reads formats 1 and 2");
+        refused(newer, 2, "has format 3, but this version of omnirelay reads only backup formats 1 to 2");
         assertThat(peers(second)).isEmpty();
 
         Cli.Result missing = run(second, "mesh", "snapshot", "restore", "nowhere.backup");
@@ -314,7 +314,7 @@ class SnapshotIT {
         done(second, "mesh", "snapshot", "save", backups, "--keep", "1ms", "--prune-other-histories");
         assertThat(run(second, "mesh", "snapshot", "restore", backups, "--history", history)
                         .err())
-                .contains("have no history " + history, "Choose one of: ");
+                .contains("no backup has the history ID " + history, "Specify one of ");
     }
 
     @Test

@@ -1,13 +1,11 @@
 package io.meshkit.client;
-import io.meshkit.client.internal.calls.CallErrors;
 
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.calls.BearerTokens;
 import io.meshkit.client.internal.calls.CallContext;
+import io.meshkit.client.internal.calls.CallErrors;
 import io.meshkit.client.internal.calls.CallTask;
 import io.meshkit.client.internal.calls.ClientCredentials;
 import io.meshkit.client.internal.calls.DowngradeLog;
@@ -160,7 +158,12 @@ final class CallDispatcher implements CallContext {
      */
     <Q extends Message, R extends Message> CompletableFuture<R> callAnyRegion(
             MethodDescriptor<Q, R> method, Q request) {
-        return startTask(method, traits(method).withRegionTarget(RegionTarget.ANY), request, CallSettings.DEFAULT, Caller.SDK)
+        return startTask(
+                        method,
+                        traits(method).withRegionTarget(RegionTarget.ANY),
+                        request,
+                        CallSettings.DEFAULT,
+                        Caller.SDK)
                 .thenApply(Reply::response);
     }
 
@@ -197,11 +200,7 @@ final class CallDispatcher implements CallContext {
     }
 
     private <Q extends Message, R extends Message> CompletableFuture<Reply<R>> startTask(
-            MethodDescriptor<Q, R> method,
-            MethodTraits methodTraits,
-            Q request,
-            CallSettings settings,
-            Caller caller) {
+            MethodDescriptor<Q, R> method, MethodTraits methodTraits, Q request, CallSettings settings, Caller caller) {
         ObservedCall hooks = new ObservedCall(observers, tokens, method, caller == Caller.SDK);
         try {
             CallTask<Q, R> task = new CallTask<>(this, method, methodTraits, request, settings, hooks);

@@ -172,9 +172,7 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
             boolean last = e.code() == ErrorCode.UNAUTHENTICATED || e.code() == ErrorCode.FORBIDDEN;
             failed(e, last);
         } catch (IOException e) {
-            failed(
-                    ClientErrors.certificateWriteFailed(e),
-                    false);
+            failed(ClientErrors.certificateWriteFailed(e), false);
         } catch (RuntimeException | Error e) {
             failed(Problems.of(e), false);
         }

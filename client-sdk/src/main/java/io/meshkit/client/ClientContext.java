@@ -2,7 +2,6 @@ package io.meshkit.client;
 
 import static io.omnirelay.transport.internal.formats.YamlWriter.quoted;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.internal.formats.Inline;
@@ -155,8 +154,6 @@ public record ClientContext(
         Object value = map.get(key);
         return value == null ? null : file.resolveSibling(value.toString()).normalize();
     }
-
-    
 
     /** Returns the text of the file, with paths relative to the given absolute directory. */
     public String toYaml(Path directory) {

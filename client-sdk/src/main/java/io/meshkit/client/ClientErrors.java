@@ -1,101 +1,170 @@
 package io.meshkit.client;
-import java.time.Duration;
+
 import io.meshkit.api.ErrorCode;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.io.IOException;
 import io.meshkit.api.RegistryException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The errors that the SDK's public classes report themselves, as opposed to those that a node returns. */
 final class ClientErrors {
     private static final String CHECK_QUORUM = "Check the quorum with omnirelay quorum status.";
-    private static final String USE_JOINED_DIRECTORY = "Specify a directory that was written by omnirelay mesh bootstrap join.";
+    private static final String USE_JOINED_DIRECTORY =
+            "Specify a directory that was written by omnirelay mesh bootstrap join.";
 
     private ClientErrors() {}
 
     // Creating a client
 
     static RegistryException invalidContext(Path file, String problem) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, file + ": " + problem, "Specify the client.yaml of a quorum, or the directory that contains it.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + ": " + problem,
+                "Specify the client.yaml of a quorum, or the directory that contains it.");
     }
 
     static RegistryException transportUnavailable(UnsupportedOperationException cause) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, String.valueOf(cause.getMessage()), "Use another transport: auto, http2 or grpc.", cause);
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                String.valueOf(cause.getMessage()),
+                "Use another transport: auto, http2 or grpc.",
+                cause);
     }
 
     // Joining and certificates
 
     static RegistryException malformedJoinToken() {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the join token is malformed", "Pass the whole token as omnirelay mesh bootstrap issue-token printed it."
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the join token is malformed",
+                "Pass the whole token as omnirelay mesh bootstrap issue-token printed it."
                         + " Its format is mkj_ID_SECRET_FINGERPRINT.");
     }
 
     static RegistryException malformedJoinAttempt() {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the saved join attempt is malformed, so the join cannot be resumed", "Start a new join. If the join token is used up, request a new one.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the saved join attempt is malformed, so the join cannot be resumed",
+                "Start a new join. If the join token is used up, request a new one.");
     }
 
     static RegistryException joinServerUnreachable(Endpoint server, Exception cause) {
-        return RegistryException.of(ErrorCode.NO_LEADER, "failed to join through " + server.host() + ":" + server.httpsPort() + ": " + Objects.requireNonNullElse(cause.getMessage(), cause.toString()), "Check that the address is correct and that the node is running.", cause);
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                "failed to join through " + server.host() + ":" + server.httpsPort() + ": "
+                        + Objects.requireNonNullElse(cause.getMessage(), cause.toString()),
+                "Check that the address is correct and that the node is running.",
+                cause);
     }
 
     static RegistryException joinServerUntrusted(Endpoint server) {
-        return RegistryException.of(ErrorCode.UNAUTHENTICATED, "the CA of " + server.host() + ":" + server.httpsPort() + " does not match the fingerprint in the join token; the token was not sent", "Check that the server belongs to the quorum that issued the token."
+        return RegistryException.of(
+                ErrorCode.UNAUTHENTICATED,
+                "the CA of " + server.host() + ":" + server.httpsPort()
+                        + " does not match the fingerprint in the join token; the token was not sent",
+                "Check that the server belongs to the quorum that issued the token."
                         + " If the servers' CA has changed since then, request a new token.");
     }
 
     static RegistryException unreadableCertificate(Path file, Exception cause) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, file + " cannot be read as a certificate: " + cause.getMessage(), USE_JOINED_DIRECTORY, cause);
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + " cannot be read as a certificate: " + cause.getMessage(),
+                USE_JOINED_DIRECTORY,
+                cause);
     }
 
     static RegistryException fileNotInContext(Path directory, String name) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, directory.resolve(JoinedIdentity.CONTEXT_FILE) + " does not refer to the file " + name + " in the same directory", USE_JOINED_DIRECTORY);
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                directory.resolve(JoinedIdentity.CONTEXT_FILE) + " does not refer to the file " + name
+                        + " in the same directory",
+                USE_JOINED_DIRECTORY);
     }
 
     static RegistryException certificateWriteFailed(IOException cause) {
-        return RegistryException.of(ErrorCode.INTERNAL, "the renewed certificate cannot be written: " + cause.getMessage(), "Check that the directory is writable and has free space.", cause);
+        return RegistryException.of(
+                ErrorCode.INTERNAL,
+                "the renewed certificate cannot be written: " + cause.getMessage(),
+                "Check that the directory is writable and has free space.",
+                cause);
     }
 
     // Services
 
     static RegistryException discoveryForbidden() {
-        return RegistryException.of(ErrorCode.FORBIDDEN, "the credential has no permission to discover this service", "An administrator can grant that with omnirelay mesh access grant --calls.");
+        return RegistryException.of(
+                ErrorCode.FORBIDDEN,
+                "the credential has no permission to discover this service",
+                "An administrator can grant that with omnirelay mesh access grant --calls.");
     }
 
     static RegistryException serviceUnresolved(String service, RegistryException reason) {
-        return RegistryException.of(reason.code(), "service " + service + " cannot be resolved, so the client returns no endpoints for it: " + reason.detail().getMessage(), reason.detail().getHint());
+        return RegistryException.of(
+                reason.code(),
+                "service " + service + " cannot be resolved, so the client returns no endpoints for it: "
+                        + reason.detail().getMessage(),
+                reason.detail().getHint());
     }
 
     static RegistryException registrationReplaced(String peerId) {
-        return RegistryException.of(ErrorCode.ALREADY_EXISTS, "another process has registered as peer " + peerId + ", so this one is no longer registered", "This is expected in a rolling update. Otherwise give each process its own peer id.");
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                "another process has registered as peer " + peerId + ", so this one is no longer registered",
+                "This is expected in a rolling update. Otherwise give each process its own peer id.");
     }
 
     // Config documents
 
     static RegistryException configNotFound(String name) {
-        return RegistryException.of(ErrorCode.NOT_FOUND, "config " + name + " does not exist", "Create it with omnirelay mesh config put.");
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND, "config " + name + " does not exist", "Create it with omnirelay mesh config put.");
     }
 
     static RegistryException configBindingFailed(String name, Class<?> type, RuntimeException cause) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "config " + name + " does not bind to " + type.getSimpleName() + ": " + cause.getMessage(), "Correct the document, or restore an earlier version with omnirelay mesh config rollback.", cause);
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "config " + name + " does not bind to " + type.getSimpleName() + ": " + cause.getMessage(),
+                "Correct the document, or restore an earlier version with omnirelay mesh config rollback.",
+                cause);
     }
 
     static RegistryException configIsPlainText(String name) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "config " + name + " is plain text, which has no keys", "Read its whole text, or store it with the format yaml, json or properties.");
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "config " + name + " is plain text, which has no keys",
+                "Read its whole text, or store it with the format yaml, json or properties.");
     }
 
     static RegistryException configUpdateIgnored(RegistryException error, long keptRevision) {
-        return RegistryException.of(error.code(), error.detail().getMessage() + "; keeping the value of revision " + keptRevision, error.detail().getHint().isEmpty() ? "Correct the document." : error.detail().getHint());
+        return RegistryException.of(
+                error.code(),
+                error.detail().getMessage() + "; keeping the value of revision " + keptRevision,
+                error.detail().getHint().isEmpty()
+                        ? "Correct the document."
+                        : error.detail().getHint());
     }
 
     static RegistryException configBindingTimedOut(String name, Duration deadline, Class<?> type) {
-        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, configTimeout(name, deadline) + "binding it to " + type.getName() + " has not finished", "Do not block in the constructors of that class.");
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                configTimeout(name, deadline) + "binding it to " + type.getName() + " has not finished",
+                "Do not block in the constructors of that class.");
     }
 
     static RegistryException configReadTimedOut(String name, Duration deadline, @Nullable RegistryException cause) {
-        if (cause == null) { return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, configTimeout(name, deadline) + "no node has responded", CHECK_QUORUM); }
+        if (cause == null) {
+            return RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED, configTimeout(name, deadline) + "no node has responded", CHECK_QUORUM);
+        }
         String hint = cause.detail().getHint();
-        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, configTimeout(name, deadline) + cause.detail().getMessage(), hint.isEmpty() ? CHECK_QUORUM : hint, cause);
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                configTimeout(name, deadline) + cause.detail().getMessage(),
+                hint.isEmpty() ? CHECK_QUORUM : hint,
+                cause);
     }
 
     private static String configTimeout(String name, Duration deadline) {
@@ -105,19 +174,31 @@ final class ClientErrors {
     // Leases, locks and leadership
 
     static RegistryException invalidLeaseId(long id) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the lease id " + id + " is invalid", "Use the lease id that the registration or campaign returned.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the lease id " + id + " is invalid",
+                "Use the lease id that the registration or campaign returned.");
     }
 
     static RegistryException ttlNotPositive(Duration ttl) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the TTL " + ttl + " is not positive", "Use the TTL with which the lease was requested.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the TTL " + ttl + " is not positive",
+                "Use the TTL with which the lease was requested.");
     }
 
     static RegistryException incompleteKeepAliveResponse(int expected, int actual) {
-        return RegistryException.of(ErrorCode.INTERNAL, "expected " + expected + " leases in the keep-alive response, but got " + actual, "");
+        return RegistryException.of(
+                ErrorCode.INTERNAL,
+                "expected " + expected + " leases in the keep-alive response, but got " + actual,
+                "");
     }
 
     static RegistryException lockNotHeld(String scope) {
-        return RegistryException.of(ErrorCode.LEASE_EXPIRED, "lock " + scope + " is not held", "Call tryLock first, and check that it returns true.");
+        return RegistryException.of(
+                ErrorCode.LEASE_EXPIRED,
+                "lock " + scope + " is not held",
+                "Call tryLock first, and check that it returns true.");
     }
 
     static RegistryException candidacyEnded(String reason) {
@@ -133,45 +214,76 @@ final class ClientErrors {
     }
 
     static RegistryException notLeader(String scope) {
-        return RegistryException.of(ErrorCode.LEASE_EXPIRED, "this candidate is not the leader of scope " + scope, "Wait until it is elected. If it has lost its lease, start a new campaign.");
+        return RegistryException.of(
+                ErrorCode.LEASE_EXPIRED,
+                "this candidate is not the leader of scope " + scope,
+                "Wait until it is elected. If it has lost its lease, start a new campaign.");
     }
 
     static RegistryException leaderTaskOverdue(long seconds) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "the task has not returned " + seconds + " s after its leadership term ended", "Change the task to return when it is interrupted."
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the task has not returned " + seconds + " s after its leadership term ended",
+                "Change the task to return when it is interrupted."
                         + " Until it returns, this process cannot resign or campaign again.");
     }
 
     // Shards
 
     static RegistryException invalidShardCreation(String namespace, int count, int countMax) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "cannot create " + count + " shards in namespace '" + namespace + "'", "Specify a namespace and a count from 1 to " + countMax + ".");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot create " + count + " shards in namespace '" + namespace + "'",
+                "Specify a namespace and a count from 1 to " + countMax + ".");
     }
 
     static RegistryException weightOutOfRange(double weight) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the weight " + weight + " is out of range", "Use a weight from 0.001 to 1000.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the weight " + weight + " is out of range",
+                "Use a weight from 0.001 to 1000.");
     }
 
     static RegistryException capacityOutOfRange(double capacity) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the capacity " + capacity + " is out of range", "Use a positive number, or 0 for no limit.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the capacity " + capacity + " is out of range",
+                "Use a positive number, or 0 for no limit.");
     }
 
     static RegistryException workerReplaced(String nodeId) {
-        return RegistryException.of(ErrorCode.ALREADY_EXISTS, "another process has registered as peer " + nodeId + ", so this one has released its shards", "This is expected in a rolling update. Otherwise give each process its own node id.");
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                "another process has registered as peer " + nodeId + ", so this one has released its shards",
+                "This is expected in a rolling update. Otherwise give each process its own node id.");
     }
 
     static RegistryException workerPeerRejected(String nodeId) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "the worker cannot start, because the registry rejected the registration of its peer " + nodeId, "For the cause, see that registration's warning in the log, or MeshKitClient.backgroundTasks().");
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the worker cannot start, because the registry rejected the registration of its peer " + nodeId,
+                "For the cause, see that registration's warning in the log, or MeshKitClient.backgroundTasks().");
     }
 
     static RegistryException shardNotHeld(String namespace, String shardId) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "no worker holds shard " + namespace + "/" + shardId, "Retry later. To check that workers are running, run: omnirelay mesh workers list");
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "no worker holds shard " + namespace + "/" + shardId,
+                "Retry later. To check that workers are running, run: omnirelay mesh workers list");
     }
 
     static RegistryException noShards(String namespace) {
-        return RegistryException.of(ErrorCode.NOT_FOUND, "namespace " + namespace + " has no shards", "Check the namespace, or create its shards: omnirelay mesh shards create " + namespace + " --count 64");
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "namespace " + namespace + " has no shards",
+                "Check the namespace, or create its shards: omnirelay mesh shards create " + namespace + " --count 64");
     }
 
     static RegistryException shardsNotLoaded(String namespace, @Nullable RegistryException cause) {
-        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "timed out while loading the shards of namespace " + namespace + (cause == null ? "" : ": " + cause.detail().getMessage()), CHECK_QUORUM);
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "timed out while loading the shards of namespace " + namespace
+                        + (cause == null ? "" : ": " + cause.detail().getMessage()),
+                CHECK_QUORUM);
     }
 }

@@ -1,6 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.v1.CampaignRequest;

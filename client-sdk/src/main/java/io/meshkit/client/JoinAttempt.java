@@ -1,7 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.client.internal.joining.Pkcs10;
 import java.security.GeneralSecurityException;

@@ -1,6 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,11 +1,11 @@
 package io.meshkit.client;
-import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Requests;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.client.internal.threads.ApplicationCode;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.client.internal.threads.ClientThreads;

@@ -197,6 +197,4 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
             onLost.accept("the client was closed");
         }
     }
-
-    
 }

@@ -1,11 +1,11 @@
 package io.meshkit.client;
-import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.calls.LeaseSplit;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
@@ -253,7 +253,9 @@ final class LeaseKeeper {
             reportLost(
                     lease,
                     "lease " + lease.id
-                            + (ended ? " has expired or was revoked" : " is no longer valid after a forced failover to another region"));
+                            + (ended
+                                    ? " has expired or was revoked"
+                                    : " is no longer valid after a forced failover to another region"));
         } else {
             lease.supervision.succeeded();
             lease.listener.kept(status);

@@ -1,7 +1,6 @@
 package io.meshkit.client;
 
 import io.meshkit.client.internal.supervision.Callback;
-import io.meshkit.client.internal.supervision.Requests;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.v1.GetLeaseSummaryRequest;
@@ -44,8 +43,12 @@ public class LeasesApi {
      */
     public LeaseHandle keepAlive(long id, Duration ttl, long sentNanos, LeaseListener listener) {
         Objects.requireNonNull(listener, "listener");
-        if (id <= 0) { throw ClientErrors.invalidLeaseId(id); }
-        if (ttl.compareTo(Duration.ZERO) <= 0) { throw ClientErrors.ttlNotPositive(ttl); }
+        if (id <= 0) {
+            throw ClientErrors.invalidLeaseId(id);
+        }
+        if (ttl.compareTo(Duration.ZERO) <= 0) {
+            throw ClientErrors.ttlNotPositive(ttl);
+        }
         Supervision supervision = client.supervisor().start(TaskStatus.Kind.LEASE, Long.toString(id));
         Callback callback = supervision.callback("the listener");
         Executor executor = client.callbacks().newSerialExecutor();

@@ -1,14 +1,11 @@
 package io.meshkit.client;
-import io.meshkit.client.internal.supervision.TaskErrors;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Callback;
-import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.client.internal.threads.UserFuture;
 import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.WatchConfigRequest;
 import java.time.Duration;
 import java.util.List;
@@ -96,7 +93,9 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
     }
 
     private RegistryException timedOut(String name, Duration deadline) {
-        return hasReceivedDocument ? ClientErrors.configBindingTimedOut(name, deadline, type) : ClientErrors.configReadTimedOut(name, deadline, supervision.currentFailure());
+        return hasReceivedDocument
+                ? ClientErrors.configBindingTimedOut(name, deadline, type)
+                : ClientErrors.configReadTimedOut(name, deadline, supervision.currentFailure());
     }
 
     /** Returns the last good value without blocking. */

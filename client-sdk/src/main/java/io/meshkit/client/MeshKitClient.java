@@ -1,9 +1,9 @@
 package io.meshkit.client;
-import io.meshkit.client.CallDispatcher.Caller;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallDispatcher.Caller;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.config.ReportSender;
@@ -175,7 +175,9 @@ public class MeshKitClient implements AutoCloseable {
     /** Makes a call for the application whose future completes on an I/O thread, and cannot be cancelled. */
     <Q extends Message, R extends Message> CompletableFuture<R> callDirect(
             MethodDescriptor<Q, R> method, Q request, CallSettings callSettings) {
-        return dispatcher.start(method, request, callSettings, Caller.APPLICATION).thenApply(Reply::response);
+        return dispatcher
+                .start(method, request, callSettings, Caller.APPLICATION)
+                .thenApply(Reply::response);
     }
 
     /** Wraps a future so that its dependent stages run on the callback executor. */

@@ -67,13 +67,15 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
                 return (List<?>) page.getField(field);
             }
         }
-        throw new IllegalArgumentException(page.getDescriptorForType().getFullName() + " is not the response of a list RPC: it has no repeated field of records");
+        throw new IllegalArgumentException(page.getDescriptorForType().getFullName()
+                + " is not the response of a list RPC: it has no repeated field of records");
     }
 
     private static FieldDescriptor requireField(Descriptor message, String name) {
         FieldDescriptor field = message.findFieldByName(name);
         if (field == null) {
-            throw new IllegalArgumentException(message.getFullName() + " has no field " + name + ", so it does not belong to a list RPC");
+            throw new IllegalArgumentException(
+                    message.getFullName() + " has no field " + name + ", so it does not belong to a list RPC");
         }
         return field;
     }
@@ -125,7 +127,9 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
         private void onPage(@Nullable R page, @Nullable Throwable failure) {
             if (page == null) {
                 completeExceptionally(
-                        failure == null ? new IllegalStateException("the list call completed without a response") : failure);
+                        failure == null
+                                ? new IllegalStateException("the list call completed without a response")
+                                : failure);
                 return;
             }
             try {

@@ -15,7 +15,9 @@ public final class Remediation {
         StringBuilder text = new StringBuilder(detail.getHint());
         ErrorCode code = ErrorCode.ofName(detail.getCode());
         if (detail.getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN) {
-            appendSentence(text, "The change may have been applied. Retry with the same request id, or read the record to check.");
+            appendSentence(
+                    text,
+                    "The change may have been applied. Retry with the same request id, or read the record to check.");
         } else if (code.retryable()) {
             appendSentence(text, "Nothing was changed, so it is safe to retry.");
         }

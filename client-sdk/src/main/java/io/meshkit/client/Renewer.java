@@ -1,7 +1,6 @@
 package io.meshkit.client;
 
 import com.google.protobuf.ByteString;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;

@@ -20,7 +20,8 @@ public record RetryPolicy(Duration initialBackoff, Duration maxBackoff, Duration
 
     public RetryPolicy {
         if (initialBackoff.isZero() || initialBackoff.isNegative() || maxBackoff.compareTo(initialBackoff) < 0) {
-            throw new IllegalArgumentException("initialBackoff must be positive and at most maxBackoff, but they are " + initialBackoff + " and " + maxBackoff);
+            throw new IllegalArgumentException("initialBackoff must be positive and at most maxBackoff, but they are "
+                    + initialBackoff + " and " + maxBackoff);
         }
         if (attemptTimeout.isZero() || attemptTimeout.isNegative()) {
             throw new IllegalArgumentException("attemptTimeout must be positive: " + attemptTimeout);

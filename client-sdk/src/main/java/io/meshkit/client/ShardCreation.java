@@ -1,7 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;

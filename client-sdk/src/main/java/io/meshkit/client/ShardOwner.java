@@ -1,6 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.HandlerCalls;
 import io.meshkit.client.internal.shards.HandlerThreads;
@@ -270,9 +269,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         if (state == State.CLOSING) {
             checkHandover();
         } else if (peer.isReplaced()) {
-            releaseAllAndEnter(
-                    State.REPLACED,
-                    ClientErrors.workerReplaced(nodeId()));
+            releaseAllAndEnter(State.REPLACED, ClientErrors.workerReplaced(nodeId()));
         } else if (awaitingHandlersBeforeRegistering
                 && (slots.busyCount() == 0
                         || context.nanoTime() - leaseEndedNanos
@@ -442,7 +439,10 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         boolean interrupted = Thread.interrupted();
         try {
             if (!awaitClosed(options.closeWithin())) {
-                LOG.warn("Timed out closing {}; its handlers are still working on the shards {}", lease, heldShards.keySet());
+                LOG.warn(
+                        "Timed out closing {}; its handlers are still working on the shards {}",
+                        lease,
+                        heldShards.keySet());
             }
         } catch (InterruptedException e) {
             interrupted = true;

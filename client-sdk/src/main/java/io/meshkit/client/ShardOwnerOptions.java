@@ -151,8 +151,12 @@ public final class ShardOwnerOptions {
         Requests.requireTtl(leaseTtl);
         double weight = worker.getWeight();
         boolean isWeightValid = weight == 0 || (weight >= WEIGHT_MIN && weight <= WEIGHT_MAX);
-        if (!isWeightValid) { throw ClientErrors.weightOutOfRange(weight); }
-        if (!Double.isFinite(worker.getCapacity()) || worker.getCapacity() < 0) { throw ClientErrors.capacityOutOfRange(worker.getCapacity()); }
+        if (!isWeightValid) {
+            throw ClientErrors.weightOutOfRange(weight);
+        }
+        if (!Double.isFinite(worker.getCapacity()) || worker.getCapacity() < 0) {
+            throw ClientErrors.capacityOutOfRange(worker.getCapacity());
+        }
     }
 
     Consumer<ShardOwner.State> stateListener() {

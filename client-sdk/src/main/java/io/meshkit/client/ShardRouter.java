@@ -1,6 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.KeySpace;
 import io.meshkit.client.internal.threads.Blocking;
@@ -62,7 +61,8 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
         awaitSynced();
         Optional<Shard> shard = shard(key);
         if (shard.isEmpty() && !noShardsLogged.getAndSet(true)) {
-            LOG.warn("Cannot route any key: {}", ClientErrors.noShards(namespace).getMessage());
+            LOG.warn(
+                    "Cannot route any key: {}", ClientErrors.noShards(namespace).getMessage());
         }
         return shard.filter(Shard::hasHolder).map(this::route);
     }
@@ -81,8 +81,6 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
         }
         return route(shard);
     }
-
-    
 
     private ShardRoute route(Shard shard) {
         ShardHolder holder = shard.getHolder();

@@ -288,11 +288,11 @@ class ConfigValuesTest {
                 Arguments.of("YAML", "[".repeat(100_000), "64 levels"),
                 Arguments.of("YAML", "a: 1\na: &a " + word + "\nb: [" + "*a,".repeat(1_000) + "]", "characters"),
                 Arguments.of("YAML", "%TAG !e! " + word + "\n--- [" + "!e!a a,".repeat(1_000) + "]", "the tags"),
-                Arguments.of("YAML", "? " + word + "\n: [" + "a,".repeat(4_000) + "]", "the full keys"),
+                Arguments.of("YAML", "? " + word + "\n: [" + "a,".repeat(4_000) + "]", "the key paths"),
                 Arguments.of("YAML", "a: !!int " + "1".repeat(10_000), "digits"),
                 Arguments.of("YAML", "---\n".repeat(10_001), "10000 documents"),
                 Arguments.of("JSON", "[".repeat(100_000), "255 levels"),
-                Arguments.of("PROPERTIES", word + "[]=" + ",".repeat(4_000), "the full keys"),
+                Arguments.of("PROPERTIES", word + "[]=" + ",".repeat(4_000), "the key paths"),
                 Arguments.of("PROPERTIES", "#---\n".repeat(10_001), "10000 documents"));
     }
 

@@ -1,8 +1,8 @@
 package io.meshkit.jepsen;
 
-import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.Verdict;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.meshkit.jepsen;
 
-import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Verdict;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryException;
 import io.meshkit.jepsen.sim.Schedule;

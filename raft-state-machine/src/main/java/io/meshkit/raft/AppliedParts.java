@@ -31,8 +31,8 @@ public final class AppliedParts {
             isComplete = part.isComplete();
             int commandsApplied = part.firstCommand() + part.outcomes().size();
             if (isComplete && commandsApplied != entry.getCommandsCount()) {
-                throw new IllegalStateException(
-                        "applying a log entry returned " + commandsApplied + " outcomes for " + entry.getCommandsCount() + " commands");
+                throw new IllegalStateException("applying a log entry returned " + commandsApplied + " outcomes for "
+                        + entry.getCommandsCount() + " commands");
             }
             writer.write(part);
             outcomes.addAll(part.outcomes());

@@ -50,7 +50,8 @@ public final class AppliedRow {
             return NONE;
         }
         if (value.length != BYTES) {
-            throw new StorageException("the store's record of the last applied log index has " + value.length + " bytes instead of " + BYTES);
+            throw new StorageException("the store's record of the last applied log index has " + value.length
+                    + " bytes instead of " + BYTES);
         }
         ByteBuffer buffer = ByteBuffer.wrap(value);
         return new LogPosition(buffer.getLong(), buffer.getLong());

@@ -26,14 +26,8 @@ public final class ApplyProgress {
     public ApplyProgress(LogPosition applied, long revision, Executor executor) {
         this.applied = applied;
         this.snapshot = applied;
-        this.indexWaiters = new IndexWaiters(
-                applied.index(),
-                executor,
-                ReplicaErrors::indexNotApplied);
-        this.revisionWaiters = new IndexWaiters(
-                revision,
-                executor,
-                ReplicaErrors::revisionNotApplied);
+        this.indexWaiters = new IndexWaiters(applied.index(), executor, ReplicaErrors::indexNotApplied);
+        this.revisionWaiters = new IndexWaiters(revision, executor, ReplicaErrors::revisionNotApplied);
     }
 
     public LogPosition applied() {
@@ -71,7 +65,8 @@ public final class ApplyProgress {
     /** Advances the applied position. Waiters are not completed until {@code publish} is called. */
     public void applied(LogPosition position) {
         if (position.index() < applied.index() || position.term() < applied.term()) {
-            throw new IllegalStateException("the applied log position cannot go back from " + applied + " to " + position);
+            throw new IllegalStateException(
+                    "the applied log position cannot go back from " + applied + " to " + position);
         }
         applied = position;
     }
@@ -84,8 +79,8 @@ public final class ApplyProgress {
     /** Advances the position that the latest snapshot covers. */
     public void snapshot(LogPosition position) {
         if (position.index() > applied.index() || position.index() < snapshot.index()) {
-            throw new IllegalStateException(
-                    "snapshot at " + position + " is not between the previous snapshot at " + snapshot + " and the applied position " + applied);
+            throw new IllegalStateException("snapshot at " + position + " is not between the previous snapshot at "
+                    + snapshot + " and the applied position " + applied);
         }
         snapshot = position;
     }

@@ -54,7 +54,8 @@ public interface FatalHandler {
 
     /** Halts the node because it has been removed from the quorum, which no longer relies on its data. */
     default void removed(NodeId self) {
-        String message = "Member " + self + " was removed from the quorum; it is stopping, and cannot restart under this id";
+        String message =
+                "Member " + self + " was removed from the quorum; it is stopping, and cannot restart under this id";
         LoggerFactory.getLogger(FatalHandler.class).error(message);
         System.err.println(message + ". To bring it back, empty its data directory and add it under a new id.");
         Runtime.getRuntime().halt(REMOVED_STATUS);

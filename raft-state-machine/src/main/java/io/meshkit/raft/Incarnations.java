@@ -1,12 +1,7 @@
 package io.meshkit.raft;
 
-import io.meshkit.storage.CorruptionException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The start history of a Raft member's data directory: each start of the member (an incarnation) appends a random id.
@@ -27,7 +22,8 @@ public record Incarnations(long removalIndex, long count, List<Long> ids) {
     public Incarnations {
         ids = List.copyOf(ids);
         if (count < ids.size() || (count > 0 && ids.isEmpty())) {
-            throw new IllegalArgumentException("invalid start history: it counts " + count + " starts, but lists " + ids.size() + " ids");
+            throw new IllegalArgumentException(
+                    "invalid start history: it counts " + count + " starts, but lists " + ids.size() + " ids");
         }
     }
 

@@ -8,7 +8,8 @@ public record NodeId(String value) {
 
     public NodeId {
         if (!NAME.matcher(value).matches()) {
-            throw new IllegalArgumentException("invalid node id: " + value + "; expected 1 to 63 letters, digits, '.', '_' or '-', beginning with a letter or digit");
+            throw new IllegalArgumentException("invalid node id: " + value
+                    + "; expected 1 to 63 letters, digits, '.', '_' or '-', beginning with a letter or digit");
         }
     }
 

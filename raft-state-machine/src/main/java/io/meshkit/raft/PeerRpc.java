@@ -17,7 +17,8 @@ public interface PeerRpc extends MemberTerms {
      */
     default CompletableFuture<LeaderLossVote> requestLeaderLossVote(
             NodeId member, NodeId leader, long term, long timeoutMs) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this call to member " + member + " is not supported"));
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("this call to member " + member + " is not supported"));
     }
 
     /**
@@ -30,7 +31,8 @@ public interface PeerRpc extends MemberTerms {
 
     /** Sends this member's disk report and returns the other's. Fails if there is no response in time. */
     default CompletableFuture<DiskReport> exchangeDiskReports(NodeId member, DiskReport ownReport, long timeoutMs) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this call to member " + member + " is not supported"));
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("this call to member " + member + " is not supported"));
     }
 
     /**

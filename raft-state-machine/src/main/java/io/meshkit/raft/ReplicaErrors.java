@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionException;
  * mutation may have been applied.
  */
 public final class ReplicaErrors {
-    private static final String RETRY_WITH_SAME_ID = "It may have been applied. Retry with the same request id, so that it is applied at"
-                        + " most once.";
+    private static final String RETRY_WITH_SAME_ID =
+            "It may have been applied. Retry with the same request id, so that it is applied at" + " most once.";
 
     /** A new leader is usually elected within one election timeout. */
     private static final long LEADER_RETRY_DELAY_MS = 100;
@@ -93,14 +93,19 @@ public final class ReplicaErrors {
     }
 
     public static RegistryException outcomesMissing(int commands) {
-        return internal("applying a Raft log entry returned the wrong number of results", new IllegalStateException("expected " + commands), ErrorDetail.Applied.APPLIED_UNKNOWN);
+        return internal(
+                "applying a Raft log entry returned the wrong number of results",
+                new IllegalStateException("expected " + commands),
+                ErrorDetail.Applied.APPLIED_UNKNOWN);
     }
 
     // --- By error code ---
 
     /** Reports that nothing was appended because this member is not the leader. */
     private static RegistryException noLeader(String message, Optional<NodeId> leader) {
-        String hint = leader.isPresent() ? "Retry on the leader, " + leader.get() + "." : "Retry when a leader has been elected.";
+        String hint = leader.isPresent()
+                ? "Retry on the leader, " + leader.get() + "."
+                : "Retry when a leader has been elected.";
         ErrorDetail.Builder detail = RegistryException.detail(ErrorCode.NO_LEADER, message, hint)
                 .setRetryDelay(RegistryException.millis(LEADER_RETRY_DELAY_MS));
         leader.ifPresent(id -> detail.setLeaderHint(id.value()));
@@ -155,7 +160,10 @@ public final class ReplicaErrors {
 
     public static RegistryException internal(String message, Throwable cause, ErrorDetail.Applied applied) {
         return new RegistryException(
-                RegistryException.detail(ErrorCode.INTERNAL, message + ": " + cause.getMessage(), "See the node's log for details.")
+                RegistryException.detail(
+                                ErrorCode.INTERNAL,
+                                message + ": " + cause.getMessage(),
+                                "See the node's log for details.")
                         .setApplied(applied)
                         .build(),
                 cause);

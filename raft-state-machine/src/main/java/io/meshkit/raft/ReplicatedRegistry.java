@@ -1,10 +1,10 @@
 package io.meshkit.raft;
 
 import io.meshkit.domain.Applied;
+import io.meshkit.domain.FeatureGatedFields;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.FeatureGatedFields;
 import io.meshkit.domain.services.ServiceNames;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;

@@ -12,8 +12,8 @@ public final class StartupException extends Exception {
     /** The advice for a member whose data are damaged or lost. */
     public static final String LOST_DATA_HINT =
             "Restore the whole data directory, or empty it. Then start the node while the other"
-                        + " members are serving. A node without data rejoins automatically and copies their"
-                        + " data.";
+                    + " members are serving. A node without data rejoins automatically and copies their"
+                    + " data.";
 
     private static final long serialVersionUID = 1L;
 

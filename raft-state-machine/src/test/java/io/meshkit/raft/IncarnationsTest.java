@@ -1,8 +1,8 @@
 package io.meshkit.raft;
-import io.meshkit.raft.identity.StartsFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.raft.identity.StartsFile;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -12,8 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class IndexWaitersTest {
-    private final IndexWaiters waiters =
-            new IndexWaiters(5, Runnable::run, ReplicaErrors::indexNotApplied);
+    private final IndexWaiters waiters = new IndexWaiters(5, Runnable::run, ReplicaErrors::indexNotApplied);
 
     @Test
     void reachedNumber_completesAtOnce() {

@@ -2,9 +2,9 @@ package io.meshkit.server;
 
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.raft.FatalHandler;
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
+import io.meshkit.raft.identity.LostData;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
@@ -208,8 +208,10 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                 // The supervisor is closing the node.
                 return;
             } catch (RuntimeException e) {
-                LOG.warn("Failed to keep this corrupted node voting until a repair is safe;"
-                        + " restarting it for repair now", e);
+                LOG.warn(
+                        "Failed to keep this corrupted node voting until a repair is safe;"
+                                + " restarting it for repair now",
+                        e);
             } finally {
                 quarantineEnded.complete(null);
             }

@@ -1,17 +1,15 @@
 package io.meshkit.server;
-import io.meshkit.v1.ErrorDetail;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.RecordedAuthorities;
 import io.meshkit.domain.access.TokenKind;
 import io.meshkit.domain.bootstrap.LostRenewals;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.StateRows;
@@ -32,6 +30,7 @@ import io.meshkit.storage.rocksdb.RocksDbStore;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecoverBegin;
 import io.meshkit.v1.RecoverLoad;
 import io.meshkit.v1.RecoverRequest;
@@ -98,9 +97,7 @@ public final class RecoveryTool {
     }
 
     private static RecoveryReport failureReport(ErrorDetail error) {
-        return RecoveryReport.newBuilder()
-                .setError(error)
-                .build();
+        return RecoveryReport.newBuilder().setError(error).build();
     }
 
     private static OfflineReplica open(RecoveryTask task, Path scratch) throws StartupException, IOException {

@@ -3,11 +3,11 @@ package io.meshkit.server;
 import com.codahale.metrics.MetricRegistry;
 import io.grpc.BindableService;
 import io.meshkit.raft.FatalHandler;
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaDependencies;
 import io.meshkit.raft.StartupException;
+import io.meshkit.raft.identity.LostData;
 import io.meshkit.raft.identity.RecoveredDirectory;
 import io.meshkit.raft.ratis.QuorumReplica;
 import io.meshkit.server.bootstrap.MemberRenewal;
@@ -244,8 +244,7 @@ final class RegistryNode implements AutoCloseable {
         MemberWatch memberWatch = shutdownStack.add(
                 "membership monitor",
                 MemberWatch.start(replica, memberLinks.directory(), memberLinks.calls(), fatalHandler));
-        shutdownStack.add(
-                "history monitor", new HistoryWatch(replica, memberLinks.calls(), fatalHandler).start());
+        shutdownStack.add("history monitor", new HistoryWatch(replica, memberLinks.calls(), fatalHandler).start());
         shutdownStack.add(
                 "rejoin task",
                 MemberRejoin.start(replica, replicaConfig, memberLinks.directory(), memberLinks.calls()));

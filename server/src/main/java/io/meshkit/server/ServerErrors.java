@@ -1,12 +1,13 @@
 package io.meshkit.server;
-import io.meshkit.server.config.ConfigException;
-import java.nio.file.Path;
-import java.util.List;
-import io.meshkit.raft.StartupException;
-import java.io.IOException;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.raft.StartupException;
+import io.meshkit.server.config.ConfigException;
 import io.meshkit.v1.ErrorDetail;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 
 /** Creates the errors of the server's command line and of the recovery tool. */
 final class ServerErrors {
@@ -17,23 +18,19 @@ final class ServerErrors {
     // Command line and startup
 
     static ConfigException missingValue(String flag) {
-        return new ConfigException(List.of(
-                flag + " needs a value"));
+        return new ConfigException(List.of(flag + " needs a value"));
     }
 
     static ConfigException unknownFlag(String flag) {
-        return new ConfigException(List.of(
-                "unknown flag " + flag));
+        return new ConfigException(List.of("unknown flag " + flag));
     }
 
     static ConfigException missingConfig() {
-        return new ConfigException(List.of(
-                "--config FILE is required"));
+        return new ConfigException(List.of("--config FILE is required"));
     }
 
     static ConfigException unknownFormat(String format) {
-        return new ConfigException(List.of(
-                "--format must be text or json, but is '" + format + "'"));
+        return new ConfigException(List.of("--format must be text or json, but is '" + format + "'"));
     }
 
     static StartupException logDirectoryNotWritable(Path directory, IOException cause) {
@@ -52,9 +49,7 @@ final class ServerErrors {
     }
 
     static StartupException sourceEmpty(String source) {
-        return new StartupException(
-                source + " holds no data",
-                OTHER_SOURCE_HINT);
+        return new StartupException(source + " holds no data", OTHER_SOURCE_HINT);
     }
 
     static StartupException sourceIncomplete(String source) {
@@ -64,12 +59,18 @@ final class ServerErrors {
     }
 
     static ErrorDetail sourceUnusable(StartupException e) {
-        return RegistryException.detail(ErrorCode.PRECONDITION_FAILED, e.reason(), e.hint().equals(StartupException.LOST_DATA_HINT) ? OTHER_SOURCE_HINT : e.hint()).build();
+        return RegistryException.detail(
+                        ErrorCode.PRECONDITION_FAILED,
+                        e.reason(),
+                        e.hint().equals(StartupException.LOST_DATA_HINT) ? OTHER_SOURCE_HINT : e.hint())
+                .build();
     }
 
     static ErrorDetail recoveryFailed(Exception cause) {
-        return RegistryException.detail(ErrorCode.PRECONDITION_FAILED, 
-                "the recovery failed: " + cause,
-                "Check the source and the free disk space, or recover from another source.").build();
+        return RegistryException.detail(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "the recovery failed: " + cause,
+                        "Check the source and the free disk space, or recover from another source.")
+                .build();
     }
 }

@@ -120,7 +120,8 @@ class FrozenNodeIT {
                     .getResult()
                     .getRevision();
             Await.every(20).until(() -> watches.stream().allMatch(watch -> watch.revision >= revision));
-            assertThat(watches).noneMatch(watch -> watch.leftBecause.contains("was silent for"));
+            assertThat(watches)
+                    .noneMatch(watch -> watch.leftBecause.contains("sent no message on the watch stream for"));
 
             quorum.process(FROZEN).resume();
             for (MeshKitClient client : clients) {

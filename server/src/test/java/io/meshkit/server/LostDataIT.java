@@ -53,7 +53,7 @@ class LostDataIT {
             copy(copy, data(quorum, lost));
             quorum.startProcess(lost, "--set", "node.initial-state=existing");
             quorum.awaitReady(lost);
-            assertThat(quorum.process(lost).output()).contains("are an old copy");
+            assertThat(quorum.process(lost).output()).contains("is an old copy");
             mutators.stop();
             Await.every(100)
                     .alias("one history")
@@ -110,7 +110,8 @@ class LostDataIT {
             quorum.startProcess("node-1");
             assertThat(quorum.process("node-1").exitStatus(120)).isEqualTo(FatalHandler.EXIT_STATUS);
             assertThat(quorum.process("node-1").output())
-                    .contains("revisions " + (revision - 1) + " to " + revision + " are different or missing on the leader");
+                    .contains("revisions " + (revision - 1) + " to " + revision
+                            + " are different or missing on the leader");
 
             DurableFiles.deleteTree(data(quorum, "node-1"));
             quorum.startInJvm("node-1", "node.initial-state=existing");

@@ -97,12 +97,12 @@ class PolicyTest {
         String drain = "/meshkit/peers/p1:drain";
         String[] ticket = {"x-meshkit-change-ticket", "CHG-7"};
         assertThat(call(second, alice, "POST", drain, "{}", 403).body())
-                .contains("asks for a change ticket like CHG-#")
+                .contains("requires a change ticket like CHG-#")
                 .contains("x-meshkit-request-approval");
         assertThat(call(second, alice, "POST", drain, "{}", 200, with(ticket, "x-meshkit-dry-run", "true"))
                         .body())
                 .contains("\"requirements\"")
-                .contains("the approval of somebody else");
+                .contains("the approval of another user");
         HttpResponse<String> asked =
                 call(second, alice, "POST", drain, "{}", 200, with(ticket, "x-meshkit-request-approval", "true"));
         String id = asked.headers().firstValue("x-meshkit-approval").orElseThrow();

@@ -222,10 +222,7 @@ class RegionLinkIT {
                         .setRegion(us.region().setNodes(0, eu.region().getNodes(0)))
                         .build());
 
-        Await.every(20)
-                .until(() -> eu.sees(us)
-                        .getProblem()
-                        .contains("but found quorum " + eu.files.clusterId()));
+        Await.every(20).until(() -> eu.sees(us).getProblem().contains("but found quorum " + eu.files.clusterId()));
     }
 
     private void join(String... settingsOfPrimary) throws Exception {

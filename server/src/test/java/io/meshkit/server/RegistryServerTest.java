@@ -76,9 +76,9 @@ class RegistryServerTest {
 
         assertThat(status).isEqualTo(2);
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .contains("transport-policy: control-plane: no such transport: htp2 (unknown-transport);"
-                        + " did you mean http2?")
-                .contains("transport-policy: exceptions[0]: category internal has no exceptions")
+                .contains("transport-policy: control-plane: no such transport: htp2 (unknown-transport)."
+                        + " Did you mean http2?")
+                .contains("transport-policy: exceptions[0]: category internal does not allow exceptions")
                 .contains("(exception-expired)");
         assertThat(directory.resolve("node-1/data")).doesNotExist();
     }
@@ -111,7 +111,7 @@ class RegistryServerTest {
                 .isEqualTo(2);
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .contains("--set: limits.slow-request-ms: 'soon' is not a whole number of ms")
-                .contains("tls.client: The certificate of ")
+                .contains("tls.client: the certificate of ")
                 .contains("none.pem: no such file")
                 .contains("access.yaml: principals[0]: spiffe or token-sha256 must be given");
         assertThat(directory.resolve("node-1/data")).doesNotExist();

@@ -151,7 +151,7 @@ class TransportPolicyTest {
         assertThat(bad.statusCode()).isEqualTo(400);
         assertThat(bad.body())
                 .contains("\"code\":\"INVALID_REQUEST\"")
-                .contains("the defaults do not allow raw (widens-default)");
+                .contains("its defaults do not allow raw (widens-default)");
 
         HttpResponse<String> good = admin(
                 "PATCH",

@@ -418,7 +418,8 @@ public final class OmniRelayServer implements AutoCloseable {
 
         private static <T> T required(@Nullable T value, String name) {
             if (value == null) {
-                throw new IllegalStateException("the server's builder requires a call to " + name + "() before start()");
+                throw new IllegalStateException(
+                        "the server's builder requires a call to " + name + "() before start()");
             }
             return value;
         }

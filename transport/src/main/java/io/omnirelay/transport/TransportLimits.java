@@ -412,7 +412,8 @@ public final class TransportLimits {
 
         private static void checkRange(String name, long value, long min, long max) {
             if (value < min || value > max) {
-                throw new IllegalArgumentException(name + " must be within [" + min + ", " + max + "], but is " + value);
+                throw new IllegalArgumentException(
+                        name + " must be within [" + min + ", " + max + "], but is " + value);
             }
         }
 

@@ -56,7 +56,9 @@ public final class WireForm {
             return (M) message.getParserForType().parseFrom(message.toByteString());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(
-                    "failed to parse the encoded fields of " + message.getDescriptorForType().getFullName(), e);
+                    "failed to parse the encoded fields of "
+                            + message.getDescriptorForType().getFullName(),
+                    e);
         }
     }
 }

@@ -92,7 +92,8 @@ public class FanOutBenchmark {
         for (int i = 0; i < watchers; i++) {
             WatchFilter filter = matchingFilters.get(i);
             if (filter.mayMatch(topics) && filter.eventOf(change) != WatchEventType.WATCH_EVENT_TYPE_UNSPECIFIED) {
-                sink.consume(tokens.sign(PositionTokens.Purpose.RESUME, RESUME_REVISION, filterHashes.get(i), NO_POSITION));
+                sink.consume(
+                        tokens.sign(PositionTokens.Purpose.RESUME, RESUME_REVISION, filterHashes.get(i), NO_POSITION));
             }
         }
     }

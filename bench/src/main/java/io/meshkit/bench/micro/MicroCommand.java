@@ -82,7 +82,8 @@ public final class MicroCommand implements Callable<Integer> {
         try {
             new Runner(options.build()).run();
         } catch (NoBenchmarksException e) {
-            throw invalidRequest("--only: no benchmark matches '" + benchmarkRegex + "'", "Omit --only to run all benchmarks.");
+            throw invalidRequest(
+                    "--only: no benchmark matches '" + benchmarkRegex + "'", "Omit --only to run all benchmarks.");
         } catch (RunnerException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST, "the benchmarks did not run: " + e.getMessage(), "", e);

@@ -178,7 +178,8 @@ public final class GrowthCommand implements Callable<Integer> {
             Workload workload = options.parse("--work", label, Workload::fromLabel);
             // LOOP workloads repeat one operation with a fixed number of calls in flight.
             if (workload.kind() != Workload.Kind.LOOP) {
-                throw options.invalidOption("--work", label + " is not supported by bench growth; use bench run, or --watchers");
+                throw options.invalidOption(
+                        "--work", label + " is not supported by bench growth; use bench run, or --watchers");
             }
             if (selectedWorkloads.contains(workload)) {
                 throw options.invalidOption("--work", label + " appears twice");

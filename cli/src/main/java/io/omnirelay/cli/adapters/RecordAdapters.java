@@ -6,7 +6,7 @@ import io.meshkit.domain.access.RoleKind;
 import io.meshkit.domain.bootstrap.IssuingPolicyKind;
 import io.meshkit.domain.policies.ActionPolicyKind;
 import io.meshkit.domain.quotas.NamespaceQuotaKind;
-import io.meshkit.domain.rebalance.RebalancePolicyKind;
+import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 import io.meshkit.domain.services.ServiceKind;
 import io.meshkit.v1.GetActionPolicyRequest;
 import io.meshkit.v1.GetIssuingPolicyRequest;

@@ -1,14 +1,15 @@
 package io.omnirelay.cli.common;
-import java.time.Duration;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.installation.Installation;
+import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Names;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import io.omnirelay.cli.output.FileErrors;
-import io.omnirelay.cli.installation.Installation;
-import io.meshkit.api.ErrorCode;
-import com.google.protobuf.util.Durations;
-import io.meshkit.api.RegistryException;
+import java.time.Duration;
 
 /** The errors that many commands share: of contexts, common options, feature levels and waiting. */
 final class CommonErrors {
@@ -60,9 +61,7 @@ final class CommonErrors {
 
     static RegistryException nothingToUpdate() {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "nothing to update",
-                "Specify at least one field, or --file.");
+                ErrorCode.INVALID_REQUEST, "nothing to update", "Specify at least one field, or --file.");
     }
 
     static RegistryException levelTooLow(String option, int level, int currentLevel) {
@@ -76,13 +75,16 @@ final class CommonErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "the request sets fields that need feature level " + level + ", but the quorum is at a lower level",
-                "Omit the newer fields: locks (bindings); roles, anyRole, clusters and the Envoy settings" + " (services); peerRoles (rebalance policies); unhealthyFor and cooldown (clusters). Or" + " upgrade all members, and then run: omnirelay quorum upgrade finalize");
+                "Omit the newer fields: locks (bindings); roles, anyRole, clusters and the Envoy settings"
+                        + " (services); peerRoles (rebalance policies); unhealthyFor and cooldown (clusters). Or"
+                        + " upgrade all members, and then run: omnirelay quorum upgrade finalize");
     }
 
     static RegistryException levelNotReadable(String option, int level) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                option + " needs feature level " + level + ", and this credential may not read the quorum's status to check the level",
+                option + " needs feature level " + level
+                        + ", and this credential may not read the quorum's status to check the level",
                 "Run the command with an administrator's credential.");
     }
 
@@ -98,6 +100,7 @@ final class CommonErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 prefix + Names.format(Durations.fromMillis(waited.toMillis())) + ": " + condition.errorText(),
-                "The operation continues without this command. To wait again, repeat the command, with a" + " longer --timeout if needed.");
+                "The operation continues without this command. To wait again, repeat the command, with a"
+                        + " longer --timeout if needed.");
     }
 }

@@ -1,9 +1,6 @@
 package io.omnirelay.cli.common;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.installation.Installation;
-import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
 import java.io.InputStream;

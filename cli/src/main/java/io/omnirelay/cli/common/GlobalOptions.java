@@ -1,12 +1,11 @@
 package io.omnirelay.cli.common;
-import io.omnirelay.cli.input.OptionValues;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.TransportMode;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.JsonPathTemplate;
 import io.omnirelay.cli.output.Names;

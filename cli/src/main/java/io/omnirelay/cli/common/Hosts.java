@@ -1,7 +1,6 @@
 package io.omnirelay.cli.common;
 
 import com.google.common.net.InetAddresses;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.net.InetAddress;
 import java.util.List;

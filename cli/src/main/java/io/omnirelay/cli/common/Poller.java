@@ -1,9 +1,6 @@
 package io.omnirelay.cli.common;
 
-import com.google.protobuf.util.Durations;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
@@ -86,7 +83,9 @@ public final class Poller {
                 }
                 long waited = now - (timeout == null ? changedNanos : startNanos);
                 if (waited >= (timeout == null ? STALL_TIMEOUT : timeout).toNanos()) {
-                    throw timeout == null ? CommonErrors.stalled(unmetCondition.get(), Duration.ofNanos(waited)) : CommonErrors.timedOut(unmetCondition.get(), Duration.ofNanos(waited));
+                    throw timeout == null
+                            ? CommonErrors.stalled(unmetCondition.get(), Duration.ofNanos(waited))
+                            : CommonErrors.timedOut(unmetCondition.get(), Duration.ofNanos(waited));
                 }
                 var unused = stopped.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
             }

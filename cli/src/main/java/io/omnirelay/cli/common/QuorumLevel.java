@@ -28,8 +28,6 @@ public final class QuorumLevel {
     /** Adds renewable tokens, access to single locks, and filters on the peers that a service or policy selects. */
     private static final int LEVEL_4 = 4;
 
-    
-
     private QuorumLevel() {}
 
     /** Returns true if the quorum is at the first release's level, and false if the caller may not read the level. */
@@ -40,15 +38,6 @@ public final class QuorumLevel {
     /** Returns true if the quorum is at the first release's level, or if the caller may not read the level. */
     public static boolean mayBeAtFirstLevel(Session session) {
         return !isKnownToReach(session, LEVEL_2);
-    }
-
-    /**
-     * Returns true if the quorum is at the first release's level.
-     *
-     * @param resultIfForbidden the result if the caller lacks permission to read the level
-     */
-    public static boolean isAtFirstLevel(Session session, boolean resultIfForbidden) {
-        return resultIfForbidden ? mayBeAtFirstLevel(session) : isKnownToBeAtFirstLevel(session);
     }
 
     /**
@@ -124,9 +113,8 @@ public final class QuorumLevel {
     }
 
     private static void require(Session session, int level, String optionName) {
-        
-        int currentLevel = currentLevel(session)
-                .orElseThrow(() -> CommonErrors.levelNotReadable(optionName, level));
+
+        int currentLevel = currentLevel(session).orElseThrow(() -> CommonErrors.levelNotReadable(optionName, level));
         if (currentLevel < level) {
             throw CommonErrors.levelTooLow(optionName, level, currentLevel);
         }

@@ -1,5 +1,4 @@
 package io.omnirelay.cli.common;
-import io.omnirelay.cli.input.OptionValues;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
@@ -7,6 +6,7 @@ import com.google.protobuf.util.Timestamps;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import java.time.DateTimeException;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.common;
-import io.omnirelay.cli.input.OptionValues;
 
 import io.meshkit.client.Endpoint;
+import io.omnirelay.cli.input.OptionValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -1,8 +1,5 @@
 package io.omnirelay.cli.common;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

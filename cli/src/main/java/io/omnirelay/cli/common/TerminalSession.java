@@ -1,6 +1,6 @@
 package io.omnirelay.cli.common;
-import io.omnirelay.cli.platform.Platform;
 
+import io.omnirelay.cli.platform.Platform;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;

@@ -1,11 +1,11 @@
 package io.omnirelay.cli.common;
-import io.omnirelay.cli.input.OptionValues;
 
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;

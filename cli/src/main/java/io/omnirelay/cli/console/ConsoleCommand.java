@@ -1,23 +1,20 @@
 package io.omnirelay.cli.console;
-import picocli.CommandLine.ExitCode;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.platform.Platform;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.platform.Platform;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.console;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.FileErrors;
@@ -11,9 +12,7 @@ final class ConsoleErrors {
 
     static RegistryException invalidPort(int port) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "--port is not a valid port: " + port,
-                "Specify 1 to 65535.");
+                ErrorCode.INVALID_REQUEST, "--port is not a valid port: " + port, "Specify 1 to 65535.");
     }
 
     static RegistryException cannotListen(int port, IOException cause) {

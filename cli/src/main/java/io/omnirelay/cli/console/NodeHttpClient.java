@@ -1,11 +1,10 @@
 package io.omnirelay.cli.console;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
-import io.omnirelay.transport.internal.PemTexts;
 import io.omnirelay.transport.internal.TextFiles;
+import io.omnirelay.transport.internal.tls.PemTexts;
 import io.omnirelay.transport.tls.OneKey;
 import io.omnirelay.transport.tls.PemMaterial;
 import io.omnirelay.transport.tls.TrustedCas;
@@ -152,8 +151,7 @@ final class NodeHttpClient implements AutoCloseable {
                 boolean mayHaveArrived = !(e instanceof ConnectException || e instanceof HttpConnectTimeoutException);
                 if (i + 1 == baseUris.size() || mayHaveArrived && !isIdempotent) {
                     boolean mayBeApplied = mayHaveArrived && !isRead;
-                    throw new NoNodeException(
-                            baseUris.get(index) + " does not answer: " + e, mayBeApplied, e);
+                    throw new NoNodeException(baseUris.get(index) + " does not answer: " + e, mayBeApplied, e);
                 }
             }
         }

@@ -1,17 +1,15 @@
 package io.omnirelay.cli.context;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.NamedContexts;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.ServerOption;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.StateDirectory;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
@@ -161,8 +159,8 @@ public final class ContextCommand {
             @Option(
                             names = "--server",
                             paramLabel = "HOST:PORT",
-                            description = "Query this member, at its HTTPS port, if the file lists no current"
-                                            + " member.")
+                            description =
+                                    "Query this member, at its HTTPS port, if the file lists no current" + " member.")
                     @Nullable
                     String server)
             throws IOException {
@@ -193,7 +191,6 @@ public final class ContextCommand {
     }
 
     private Path require(String name) {
-        return contexts.find(name)
-                .orElseThrow(() -> ContextErrors.notFound(name));
+        return contexts.find(name).orElseThrow(() -> ContextErrors.notFound(name));
     }
 }

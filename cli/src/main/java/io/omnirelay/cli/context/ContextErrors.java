@@ -1,4 +1,5 @@
 package io.omnirelay.cli.context;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.nio.file.Path;
@@ -32,9 +33,6 @@ final class ContextErrors {
 
     static RegistryException versionQueryFailed(CompletionException cause) {
         return RegistryException.of(
-                ErrorCode.INTERNAL,
-                "unexpected error while querying a node's version: " + cause,
-                "",
-                cause);
+                ErrorCode.INTERNAL, "unexpected error while querying a node's version: " + cause, "", cause);
     }
 }

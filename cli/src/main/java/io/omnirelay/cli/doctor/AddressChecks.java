@@ -38,9 +38,9 @@ public final class AddressChecks {
                 ? Optional.of(Check.ADDRESSES
                         .warning(
                                 region.getName(),
-                                "the replication configuration for this region is out of date: " + difference(configuredEndpoints, members),
-                                "Refresh this region's client.yaml, and add the region again at the"
-                                        + " primary")
+                                "the replication configuration for this region is out of date: "
+                                        + difference(configuredEndpoints, members),
+                                "Refresh this region's client.yaml, and add the region again at the" + " primary")
                         .withCommand("omnirelay mesh replication add " + region.getName() + " --from-context FILE"))
                 : Optional.empty();
     }

@@ -27,9 +27,12 @@ public final class CapacityChecks {
         capacity.getRecordsList().stream()
                 .filter(CapacityChecks::isNearlyFull)
                 .forEach(kind -> findings.add(warning(kind)));
-        findings.addAll(checkUsage(capacity.getRecordBytes(), "quota for records", "limits.principal-record-bytes-max"));
+        findings.addAll(
+                checkUsage(capacity.getRecordBytes(), "quota for records", "limits.principal-record-bytes-max"));
         findings.addAll(checkUsage(
-                capacity.getJournalBytes(), "hourly quota for the journal (change history)", "limits.principal-journal-bytes-per-hour"));
+                capacity.getJournalBytes(),
+                "hourly quota for the journal (change history)",
+                "limits.principal-journal-bytes-per-hour"));
         if (findings.isEmpty()) {
             findings.add(Check.CAPACITY.ok("quorum", "there is room for more records"));
         }

@@ -116,13 +116,12 @@ public final class CertificateChecks {
         return warningsOrOk(
                 distinctAuthorities.stream()
                         .filter(validity -> validity.expiresSoon(now, CA_EXPIRY_WARNING_PERIOD, CA_LIFETIME_DIVISOR))
-                        .map(
-                                validity -> Check.AUTHORITY.warning(
-                                        validity.subject(),
-                                        validity.describe(now),
-                                        "Replace the CA with omnirelay quorum ca rotate."
-                                                + " For the steps, or for a CA of your own, see \"To change a CA\""
-                                                + " in docs/operations/certificates.md"))
+                        .map(validity -> Check.AUTHORITY.warning(
+                                validity.subject(),
+                                validity.describe(now),
+                                "Replace the CA with omnirelay quorum ca rotate."
+                                        + " For the steps, or for a CA of your own, see \"To change a CA\""
+                                        + " in docs/operations/certificates.md"))
                         .toList(),
                 earliestExpiring(distinctAuthorities)
                         .map(validity -> Check.AUTHORITY.ok(validity.subject(), validity.describe(now))));

@@ -18,6 +18,7 @@ import java.util.List;
  */
 public final class CertificateFiles {
     private static final String NO_COMMAND = "";
+
     private CertificateFiles() {}
 
     /**
@@ -27,8 +28,7 @@ public final class CertificateFiles {
      * @param description the certificate's name in messages
      * @param help the advice to show if the certificate expires soon
      */
-    public static List<Finding> checkLeafCertificate(
-            String subject, String description, Path file, String help) {
+    public static List<Finding> checkLeafCertificate(String subject, String description, Path file, String help) {
         try {
             X509Certificate leafCertificate =
                     Pem.certificates(TextFiles.read(file)).get(0);
@@ -37,7 +37,8 @@ public final class CertificateFiles {
         } catch (IOException e) {
             return List.of(Check.CERTIFICATE.unknown(subject, file + " cannot be read: " + FileErrors.reason(e)));
         } catch (CertificateException e) {
-            return List.of(Check.CERTIFICATE.warning(subject, file + " holds no certificate", "Replace the file with a PEM certificate."));
+            return List.of(Check.CERTIFICATE.warning(
+                    subject, file + " holds no certificate", "Replace the file with a PEM certificate."));
         }
     }
 
@@ -53,7 +54,8 @@ public final class CertificateFiles {
         } catch (IOException e) {
             return List.of(Check.AUTHORITY.unknown("quorum", file + " cannot be read: " + FileErrors.reason(e)));
         } catch (CertificateException e) {
-            return List.of(Check.AUTHORITY.warning("quorum", file + " holds no certificate", "Replace the file with a PEM certificate."));
+            return List.of(Check.AUTHORITY.warning(
+                    "quorum", file + " holds no certificate", "Replace the file with a PEM certificate."));
         }
     }
 

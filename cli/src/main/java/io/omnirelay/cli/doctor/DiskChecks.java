@@ -85,7 +85,8 @@ public final class DiskChecks {
         String observation = usedPercent + " % of the inodes used";
         return usedPercent < INODES_USED_PERCENT_MAX
                 ? Check.DISK_FILES.ok(subject, observation)
-                : Check.DISK_FILES.warning(subject, observation, "Delete unneeded files of other programs from that disk.");
+                : Check.DISK_FILES.warning(
+                        subject, observation, "Delete unneeded files of other programs from that disk.");
     }
 
     /**
@@ -97,7 +98,10 @@ public final class DiskChecks {
         String name = type.toLowerCase(Locale.ROOT);
         if (IN_MEMORY_FILE_SYSTEMS.contains(name)) {
             return Check.FILE_SYSTEM
-                    .warning(subject, "the data directory is on an in-memory file system (" + name + ")", "Move it to a disk, and update this setting")
+                    .warning(
+                            subject,
+                            "the data directory is on an in-memory file system (" + name + ")",
+                            "Move it to a disk, and update this setting")
                     .withCommand("node.data-dir");
         }
         if (NETWORK_FILE_SYSTEMS.contains(name)) {

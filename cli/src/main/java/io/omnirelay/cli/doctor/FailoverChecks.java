@@ -98,10 +98,9 @@ public final class FailoverChecks {
                     .filter(Finding::isWarning)
                     .forEach(finding -> notes.accept("cluster " + finding.subject() + ": " + finding.observation()));
         } catch (RegistryException e) {
-            notes.accept(
-                    "failed to check the requirements of automatic failover (unhealthyFor is set, a"
-                            + " target is ready, and the cluster is not a region): "
-                            + e.detail().getMessage());
+            notes.accept("failed to check the requirements of automatic failover (unhealthyFor is set, a"
+                    + " target is ready, and the cluster is not a region): "
+                    + e.detail().getMessage());
         }
     }
 
@@ -132,7 +131,9 @@ public final class FailoverChecks {
         for (String targetId : cluster.getFailoverPolicy().getTargetsList()) {
             if (!clustersById.containsKey(targetId)) {
                 return Check.FAILOVER.warning(
-                        id, "its failover target " + targetId + " does not exist", "Create that cluster, or remove it from the failover targets.");
+                        id,
+                        "its failover target " + targetId + " does not exist",
+                        "Create that cluster, or remove it from the failover targets.");
             }
         }
         if (cluster.hasFailedOverAt()
@@ -169,8 +170,7 @@ public final class FailoverChecks {
                     id,
                     "it has more than " + leases.getGuardExpiriesMax()
                             + " peers, so the mass-expiry guard would prevent a failover if they all failed at once",
-                    "Finalize the upgrade to feature level 5, and keep leases.expiry-guard-hold-max-ms"
-                            + " above 0.");
+                    "Finalize the upgrade to feature level 5, and keep leases.expiry-guard-hold-max-ms" + " above 0.");
         }
         return Check.FAILOVER.ok(id, "a target is ready to take over");
     }

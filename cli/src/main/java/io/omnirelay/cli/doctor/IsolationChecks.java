@@ -105,7 +105,7 @@ public final class IsolationChecks {
             return;
         }
         String observation = "a credential that is limited to a role could still receive the traffic of these"
-                        + " services, because they select peers by labels alone: "
+                + " services, because they select peers by labels alone: "
                 + openServices.stream().map(Service::getName).collect(Collectors.joining(", "));
         String help = "Restrict each service to its intended roles: " + RESTRICT_COMMAND + "NAME --role ROLE";
         if (mustReject) {

@@ -22,8 +22,8 @@ public final class IssuerChecks {
             }
             // These are the reasons why the member cannot update or load its TLS files.
             member.getProblemsList()
-                    .forEach(problem ->
-                            findings.add(Check.ISSUER.warning(member.getNode(), problem, "Fix the member's TLS files.")));
+                    .forEach(problem -> findings.add(
+                            Check.ISSUER.warning(member.getNode(), problem, "Fix the member's TLS files.")));
         }
         checkKeyHolders(response, AuthorityKind.AUTHORITY_KIND_WORKLOAD, "workload")
                 .ifPresent(findings::add);

@@ -25,7 +25,8 @@ public final class MachineChecks {
             return Check.MEMORY
                     .warning(
                             MACHINE,
-                            observation + "; the nodes on this machine may use up to " + Quantity.formatBytes(peakDemand),
+                            observation + "; the nodes on this machine may use up to "
+                                    + Quantity.formatBytes(peakDemand),
                             "Add memory, or give the nodes smaller heaps")
                     .withCommand("OMNIRELAY_SERVER_JAVA_OPTS=-Xmx512m");
         }
@@ -59,8 +60,7 @@ public final class MachineChecks {
                         .warning(
                                 node,
                                 observation + ", and up to " + peakDemand + " needed",
-                                "Lower limits.connections-max, or raise the limit in the node's systemd"
-                                        + " unit")
+                                "Lower limits.connections-max, or raise the limit in the node's systemd" + " unit")
                         .withCommand("LimitNOFILE=65536");
     }
 
@@ -76,7 +76,8 @@ public final class MachineChecks {
                 Check.CLOCK_SYNC
                         .warning(MACHINE, "the clock is not synchronized by NTP", "Enable time synchronization")
                         .withCommand("timedatectl set-ntp true");
-            default -> Check.CLOCK_SYNC.unknown(MACHINE, "timedatectl does not report whether the clock is synchronized");
+            default ->
+                Check.CLOCK_SYNC.unknown(MACHINE, "timedatectl does not report whether the clock is synchronized");
         };
     }
 }

@@ -60,8 +60,9 @@ public final class MemberChecks {
             return Check.DISK_ROOM
                     .warning(
                             node,
-                            "disk low, " + freeBytes + " bytes free: writes that add data are refused while this member is"
-                                            + " the leader",
+                            "disk low, " + freeBytes
+                                    + " bytes free: writes that add data are refused while this member is"
+                                    + " the leader",
                             "Free up disk space. Until then, if this member is the leader, run")
                     .withCommand("omnirelay quorum transfer-leadership");
         }
@@ -80,7 +81,10 @@ public final class MemberChecks {
                 String observation = "its disk (" + problem.getPath() + ") " + describe(problem.getKind());
                 findings.putIfAbsent(
                         problem.getNode() + " " + problem.getKindValue(),
-                        Check.DISK_HEALTH.warning(problem.getNode(), observation + ": " + problem.getMessage(), "See docs/operations/disks.md"));
+                        Check.DISK_HEALTH.warning(
+                                problem.getNode(),
+                                observation + ": " + problem.getMessage(),
+                                "See docs/operations/disks.md"));
             }
         }
         return findings.isEmpty()
@@ -157,7 +161,10 @@ public final class MemberChecks {
         String observation = nodesByVersion.entrySet().stream()
                 .map(version -> version.getKey() + " on " + String.join(", ", version.getValue()))
                 .collect(Collectors.joining("; "));
-        return Check.VERSION.warning("quorum", "the members run different versions: " + observation, "Upgrade the remaining members, one at a time.");
+        return Check.VERSION.warning(
+                "quorum",
+                "the members run different versions: " + observation,
+                "Upgrade the remaining members, one at a time.");
     }
 
     private static List<Finding> checkClocks(List<MemberFacts> members) {

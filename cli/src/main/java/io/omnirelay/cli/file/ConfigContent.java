@@ -1,14 +1,12 @@
 package io.omnirelay.cli.file;
-import io.omnirelay.cli.input.InputErrors;
-import io.omnirelay.cli.input.Encodings;
-import io.omnirelay.cli.input.StructReader;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.cli.input.Encodings;
+import io.omnirelay.cli.input.InputErrors;
+import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Names;
 import java.io.IOException;

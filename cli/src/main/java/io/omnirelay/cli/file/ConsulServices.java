@@ -1,16 +1,13 @@
 package io.omnirelay.cli.file;
-import java.util.regex.MatchResult;
-import io.omnirelay.cli.input.InputErrors;
-import io.omnirelay.cli.input.TextFile;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
+import io.omnirelay.cli.input.InputErrors;
+import io.omnirelay.cli.input.TextFile;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.io.IOException;
 import java.io.Reader;
@@ -23,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +78,8 @@ final class ConsulServices {
                 throw file.readError(codingError);
             }
             Matcher position = Pattern.compile("line \\d+ column \\d+").matcher(String.valueOf(e.getMessage()));
-            throw ImportFileErrors.malformedJson(file.name(), position.results().findFirst().map(MatchResult::group));
+            throw ImportFileErrors.malformedJson(
+                    file.name(), position.results().findFirst().map(MatchResult::group));
         } catch (IOException e) {
             throw file.readError(e);
         } catch (IllegalStateException | UnsupportedOperationException e) {
@@ -166,7 +165,8 @@ final class ConsulServices {
         String unavailableReason = unavailableReason(entry);
         if (!unavailableReason.isEmpty()) {
             notes.add(peer.getId() + " is " + unavailableReason + " in Consul, and is not imported");
-            notes.add("previously imported peers are not changed; to stop traffic to one, run: omnirelay mesh" + " peers cordon ID");
+            notes.add("previously imported peers are not changed; to stop traffic to one, run: omnirelay mesh"
+                    + " peers cordon ID");
             return;
         }
         if (!(entry.get("Checks") instanceof JsonArray)) {

@@ -1,10 +1,11 @@
 package io.omnirelay.cli.file;
-import java.io.IOException;
-import java.util.Optional;
-import java.util.List;
-import io.omnirelay.cli.output.FileErrors;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.FileErrors;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 
 /** The errors for files of records, config documents, and exports of Consul and etcd. */
 final class ImportFileErrors {
@@ -42,7 +43,8 @@ final class ImportFileErrors {
     static RegistryException malformedJson(String file, Optional<String> position) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                file + " is malformed JSON" + position.map(text -> " at " + text).orElse(""),
+                file + " is malformed JSON"
+                        + position.map(text -> " at " + text).orElse(""),
                 "Nothing was sent. Correct the file.");
     }
 
@@ -53,11 +55,14 @@ final class ImportFileErrors {
                 "Check it with consul validate.");
     }
 
-    static RegistryException malformedExport(String file, String source, Optional<String> syntaxError, RuntimeException cause) {
+    static RegistryException malformedExport(
+            String file, String source, Optional<String> syntaxError, RuntimeException cause) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                file + " is not a complete export of " + source + syntaxError.map(error -> ": " + error).orElse(""),
-                "Create it with: " + (source.equals("etcd") ? "etcdctl get --prefix PREFIX -w json" : "consul kv export PREFIX"),
+                file + " is not a complete export of " + source
+                        + syntaxError.map(error -> ": " + error).orElse(""),
+                "Create it with: "
+                        + (source.equals("etcd") ? "etcdctl get --prefix PREFIX -w json" : "consul kv export PREFIX"),
                 cause);
     }
 
@@ -78,7 +83,8 @@ final class ImportFileErrors {
     static RegistryException invalidKeys(String file, List<String> problems, int shownMax) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                file + " has keys that cannot be imported (" + problems.size() + "):\n  " + String.join("\n  ", problems.subList(0, Math.min(problems.size(), shownMax))),
+                file + " has keys that cannot be imported (" + problems.size() + "):\n  "
+                        + String.join("\n  ", problems.subList(0, Math.min(problems.size(), shownMax))),
                 "Nothing was sent. Select other keys with --prefix, or skip these with --skip-invalid.");
     }
 }

@@ -1,6 +1,4 @@
 package io.omnirelay.cli.file;
-import io.omnirelay.cli.input.SyntaxErrors;
-import io.omnirelay.cli.input.YamlText;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -8,10 +6,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
+import io.omnirelay.cli.input.SyntaxErrors;
+import io.omnirelay.cli.input.YamlText;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.io.InputStream;
@@ -91,7 +90,7 @@ public final class KeyValueExport {
                 | IllegalStateException
                 | IllegalArgumentException
                 | UnsupportedOperationException e) {
-            
+
             throw ImportFileErrors.malformedExport(file, source, SyntaxErrors.describeJson(text), e);
         }
         return this;
@@ -192,7 +191,8 @@ public final class KeyValueExport {
             String name = springKey == null ? RecordNames.sanitize(key) : springKey.documentName();
             String conflictingKey = keysByName.putIfAbsent(name, key);
             if (name.isEmpty() || name.length() > NAME_MAX) {
-                problems.add(prefix + key + " cannot be converted to a document name of 1 to " + NAME_MAX + " characters");
+                problems.add(
+                        prefix + key + " cannot be converted to a document name of 1 to " + NAME_MAX + " characters");
             } else if (conflictingKey != null) {
                 problems.add(key + " and " + conflictingKey + " would both be named " + name);
             } else if (springKey == null) {
@@ -228,7 +228,9 @@ public final class KeyValueExport {
                 return;
             }
             if (springKeys.containsKey(key) && SpringConsulKey.formatOf(value) != ConfigFormat.CONFIG_FORMAT_TEXT) {
-                notes.accept(key + " is imported as a single string, which the Spring starter cannot read; to use it with the" + " starter, omit --into");
+                notes.accept(key
+                        + " is imported as a single string, which the Spring starter cannot read; to use it with the"
+                        + " starter, omit --into");
             }
             if (key.chars().filter(c -> c == '/').count() < DEPTH_MAX) {
                 valuesWithinDepth.put(key, value);
@@ -267,7 +269,8 @@ public final class KeyValueExport {
 
     private void reportProblems(boolean skipInvalid) {
         if (!siblings.isEmpty()) {
-            notes.accept("skipped paths that start with " + prefix + " but are outside that folder (" + siblings.size() + "): "
+            notes.accept("skipped paths that start with " + prefix + " but are outside that folder (" + siblings.size()
+                    + "): "
                     + String.join(
                             ", ", siblings.stream().limit(PROBLEMS_SHOWN_MAX).toList()));
         }

@@ -1,16 +1,15 @@
 package io.omnirelay.cli.file;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.v1.Cluster;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.input.Faults;
 import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.input.TextFile;
 import io.omnirelay.cli.input.YamlText;
-
-import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.meshkit.domain.RecordKinds;
-import io.meshkit.v1.Cluster;
-import io.omnirelay.cli.adapters.RecordAdapter;
-import io.omnirelay.cli.adapters.RecordAdapters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

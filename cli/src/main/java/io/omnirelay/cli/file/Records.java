@@ -1,10 +1,10 @@
 package io.omnirelay.cli.file;
-import io.omnirelay.cli.input.TextFile;
 
 import com.google.protobuf.Message;
 import io.meshkit.v1.Peer;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.input.TextFile;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;

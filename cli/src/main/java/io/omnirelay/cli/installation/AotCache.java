@@ -1,6 +1,5 @@
 package io.omnirelay.cli.installation;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.TemporaryFile;
 import io.omnirelay.internal.files.TemporaryFile.Access;

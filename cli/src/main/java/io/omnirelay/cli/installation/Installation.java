@@ -1,6 +1,5 @@
 package io.omnirelay.cli.installation;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.internal.Base64Defect;
 import java.io.File;
@@ -31,9 +30,9 @@ public record Installation(String java, String classPath, Optional<Path> home) {
     public static final String COMMAND_LINE = "io.omnirelay.cli.Main";
 
     /** The main class of the training run for the CLI's AOT cache. */
-public static final String REHEARSAL = "io.omnirelay.cli.Rehearsal";
+    public static final String REHEARSAL = "io.omnirelay.cli.Rehearsal";
 
-/** JVM flags of every program. */
+    /** JVM flags of every program. */
     public static final List<String> COMMON_JVM_FLAGS = List.of(
             "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", Base64Defect.WORKAROUND);
 

@@ -7,8 +7,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.MutationResult;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -62,7 +62,8 @@ public record TokenIssuer<R extends Message>(
             if (secret.apply(response).isEmpty()) {
                 throw RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        description.apply(response) + " was issued by an earlier request, and its secret is not shown again",
+                        description.apply(response)
+                                + " was issued by an earlier request, and its secret is not shown again",
                         "Revoke it and issue another.");
             }
             mesh.streams().out().println(secret.apply(response));
@@ -97,7 +98,8 @@ public record TokenIssuer<R extends Message>(
             mesh.streams()
                     .err()
                     .println("note: " + description.apply(response)
-                            + " was issued by an earlier request, and its secret is not shown again: revoke it and issue" + " another");
+                            + " was issued by an earlier request, and its secret is not shown again: revoke it and issue"
+                            + " another");
         }
     }
 }

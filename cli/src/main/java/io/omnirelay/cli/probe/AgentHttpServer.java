@@ -1,8 +1,6 @@
 package io.omnirelay.cli.probe;
 
 import com.sun.net.httpserver.HttpServer;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.probes.ProbeMetric;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;

@@ -1,7 +1,6 @@
 package io.omnirelay.cli.probe;
 
 import com.google.protobuf.util.Durations;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.probes.Probe;
 import io.meshkit.probes.ProbeKinds;
@@ -95,7 +94,8 @@ final class ProbeAgent {
         // Report only which tasks fail: their errors may quote the configuration file, which has secrets.
         String failingTasks = String.join("; ", taskErrors.keySet());
         return Probe.Outcome.of(
-                failingTasks.isEmpty(), failingTasks.isEmpty() ? "runs" : failingTasks + "; see the agent's output for details");
+                failingTasks.isEmpty(),
+                failingTasks.isEmpty() ? "runs" : failingTasks + "; see the agent's output for details");
     }
 
     List<ProbeResult> runOnce() {
@@ -119,8 +119,8 @@ final class ProbeAgent {
             Thread.startVirtualThread(() -> repeat("Failed to send alerts", ALERT_INTERVAL_MS, alerts::send));
             Thread.startVirtualThread(() ->
                     repeat("Failed to write reports", REPORT_INTERVAL_MS, () -> files.reportAndPrune(Instant.now())));
-            Thread.startVirtualThread(() ->
-                    repeat("Failed to reload the probe file, so the probes are unchanged", POLL_INTERVAL_MS, this::reload));
+            Thread.startVirtualThread(() -> repeat(
+                    "Failed to reload the probe file, so the probes are unchanged", POLL_INTERVAL_MS, this::reload));
             repeat("Failed to collect results", POLL_INTERVAL_MS, () -> processResults(files));
             processResults(files);
         }

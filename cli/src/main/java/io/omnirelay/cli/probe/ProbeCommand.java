@@ -1,8 +1,5 @@
 package io.omnirelay.cli.probe;
-import picocli.CommandLine.ExitCode;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;
 import io.omnirelay.cli.common.GlobalOptions;
@@ -20,6 +17,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

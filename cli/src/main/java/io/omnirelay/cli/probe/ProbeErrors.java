@@ -1,4 +1,5 @@
 package io.omnirelay.cli.probe;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.nio.file.Path;

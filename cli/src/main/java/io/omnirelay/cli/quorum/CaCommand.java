@@ -1,8 +1,6 @@
 package io.omnirelay.cli.quorum;
 
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityServiceGrpc;
 import io.meshkit.v1.GetServerTrustRequest;
@@ -119,7 +117,7 @@ final class CaCommand {
 
     @Command(
             description = "Replaces the CA file of a context with the CAs of the quorum's servers."
-                            + " Works with any credential.")
+                    + " Works with any credential.")
     int fetch() throws IOException {
         try (Session session = quorum.session()) {
             Path file = session.context().ca();

@@ -129,8 +129,8 @@ record CaRotation(
                 // Workloads receive the new CA when they renew, so all must renew before the members sign with it.
                 List<String> pendingNames = unrenewedWorkloads("trusted");
                 if (kind == Kind.MEMBER && !clientsReady) {
-throw QuorumErrors.clientsNeedNewCa(kind);
-}
+                    throw QuorumErrors.clientsNeedNewCa(kind);
+                }
                 requireRenewed(pendingNames, "to receive the new CA");
             }
             sendStep(Step.STEP_ISSUE, newCa);
@@ -152,8 +152,8 @@ throw QuorumErrors.clientsNeedNewCa(kind);
             streams.err().println("renewed " + session.context().certificate());
         }
         if (kind == Kind.CLIENT && !clientsReady) {
-throw QuorumErrors.clientsNeedNewCertificates(kind);
-}
+            throw QuorumErrors.clientsNeedNewCertificates(kind);
+        }
         retire(newCa);
         keys.retireBefore(newCa.certificate());
         QuorumFiles.delete(directory());

@@ -1,5 +1,4 @@
 package io.omnirelay.cli.quorum;
-import io.omnirelay.cli.ops.CommandHint;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -29,6 +28,7 @@ import io.omnirelay.cli.doctor.IsolationChecks;
 import io.omnirelay.cli.doctor.IssuerChecks;
 import io.omnirelay.cli.doctor.JavaChecks;
 import io.omnirelay.cli.doctor.Report;
+import io.omnirelay.cli.ops.CommandHint;
 import io.omnirelay.cli.ops.members.Addresses;
 import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.ops.members.MemberPoll;
@@ -78,7 +78,6 @@ import picocli.CommandLine.Option;
 public final class DoctorCommand implements Callable<Integer> {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
     private static final int EXIT_WARNING = 1;
-    
 
     @Mixin
     GlobalOptions global = new GlobalOptions();
@@ -162,8 +161,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 return true;
             }
             long readyCount = view.nodes().stream().filter(NodeStatus::ready).count();
-            String observation = readyCount + " of " + view.nodes().size() + " members are ready, "
-                    + view.describeLeader();
+            String observation =
+                    readyCount + " of " + view.nodes().size() + " members are ready, " + view.describeLeader();
             findings.add(
                     view.hasMajority()
                             ? Check.MAJORITY.ok("quorum", observation)
@@ -300,7 +299,8 @@ public final class DoctorCommand implements Callable<Integer> {
         try (MeshKitClient client = session.clientWithTransport(TransportMode.HTTP3)) {
             for (Endpoint endpoint : client.endpoints()) {
                 if (endpoint.httpsPort() == 0 || !respondingNodes.contains(endpoint.node())) {
-                    findings.add(Check.UDP.unknown(endpoint.node(), "the member is unreachable over TCP too, or has no HTTPS port"));
+                    findings.add(Check.UDP.unknown(
+                            endpoint.node(), "the member is unreachable over TCP too, or has no HTTPS port"));
                     continue;
                 }
                 try {
@@ -313,8 +313,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     findings.add(Check.UDP
                             .warning(
                                     endpoint.node(),
-                                    "the member is reachable from here over TCP, but not over HTTP/3"
-                                            + " (UDP)",
+                                    "the member is reachable from here over TCP, but not over HTTP/3" + " (UDP)",
                                     "Allow UDP traffic to port " + endpoint.httpsPort()
                                             + ". If that is not possible, configure clients to use HTTP/2")
                             .withCommand("OMNIRELAY_TRANSPORT=http2"));

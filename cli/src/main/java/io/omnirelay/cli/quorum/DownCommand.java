@@ -1,8 +1,5 @@
 package io.omnirelay.cli.quorum;
-import io.omnirelay.cli.quorum.process.StopOutcome;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.LocalRegions;
@@ -10,6 +7,7 @@ import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
 import io.omnirelay.cli.quorum.process.NodeProcess;
+import io.omnirelay.cli.quorum.process.StopOutcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -82,10 +80,13 @@ final class DownCommand implements Callable<Integer> {
         List<StopOutcome> outcomes = nodes.parallelStream()
                 .map(node -> node.find()
                         .map(process -> node.stop(process, grace))
-                        .orElseGet(() -> node.isDataLocked() ? StopOutcome.PROCESS_NOT_VISIBLE : StopOutcome.NOT_RUNNING))
+                        .orElseGet(
+                                () -> node.isDataLocked() ? StopOutcome.PROCESS_NOT_VISIBLE : StopOutcome.NOT_RUNNING))
                 .toList();
         for (int i = 0; i < nodes.size(); i++) {
-            quorum.streams().out().println(outcomes.get(i).describe(prefix + nodes.get(i).node(), grace));
+            quorum.streams()
+                    .out()
+                    .println(outcomes.get(i).describe(prefix + nodes.get(i).node(), grace));
         }
         return outcomes.stream().anyMatch(StopOutcome::isStillRunning) ? 1 : 0;
     }

@@ -1,7 +1,6 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.GetStateHashRequest;
@@ -77,7 +76,11 @@ final class HashCommand implements Callable<Integer> {
                 }
             }
             if (hashes.isEmpty()) {
-                throw QuorumErrors.nodeOptionNotMember(quorum.global().node(), session.client().endpoints().stream().map(Endpoint::node).toList());
+                throw QuorumErrors.nodeOptionNotMember(
+                        quorum.global().node(),
+                        session.client().endpoints().stream()
+                                .map(Endpoint::node)
+                                .toList());
             }
             return show(hashes, format, streams);
         }

@@ -1,8 +1,6 @@
 package io.omnirelay.cli.quorum;
-import java.time.Duration;
 
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;
@@ -18,6 +16,7 @@ import io.omnirelay.cli.quorum.files.MemberFiles;
 import io.omnirelay.cli.quorum.files.NodeSpec;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -89,8 +88,8 @@ final class MemberJoinCommand implements Callable<Integer> {
         if (files.finishIfComplete()) {
             if (quorum.global().format() == Format.TABLE) {
                 streams.out()
-                        .println(
-                                node + " already has its files in " + quorum.newLayout().directory());
+                        .println(node + " already has its files in "
+                                + quorum.newLayout().directory());
                 printNextSteps(streams, files.readNodeSpec());
             }
             return 0;
@@ -121,7 +120,9 @@ final class MemberJoinCommand implements Callable<Integer> {
         try {
             // The attempt is saved on disk, so that a rerun can resume it.
             return joiner.join(
-                    ticket, new Joiner.Wish("node/" + node, LONGEST_ALLOWED_LIFETIME, NO_CLAIMS), files.loadOrCreateAttempt(ticket));
+                    ticket,
+                    new Joiner.Wish("node/" + node, LONGEST_ALLOWED_LIFETIME, NO_CLAIMS),
+                    files.loadOrCreateAttempt(ticket));
         } catch (RegistryException e) {
             // Discard the saved attempt, unless a retry could still succeed.
             if (!Joiner.mayBeOtherElsewhere(e)) {

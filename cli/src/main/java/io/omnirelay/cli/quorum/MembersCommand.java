@@ -41,7 +41,6 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions("--consistency")
 final class MembersCommand {
     private static final long POLL_MS = 300;
-    
 
     @ParentCommand
     QuorumCommand quorum;
@@ -94,8 +93,8 @@ final class MembersCommand {
     }
 
     @Command(
-            description = "Adds a node that was started with node.initial-state: join, and waits until it is a"
-                            + " voter.",
+            description =
+                    "Adds a node that was started with node.initial-state: join, and waits until it is a" + " voter.",
             footer = {"", "It first catches up without a vote. Its id must not be that of a current or former member."})
     int add(
             @Parameters(paramLabel = "NODE", description = "The new node's id.") String node,
@@ -184,9 +183,7 @@ final class MembersCommand {
             return awaitChange(session, beginChange(session, method, request));
         } catch (RegistryException e) {
             // The usual hint is about request ids, which a change of members does not need.
-            throw e.code() == ErrorCode.LEADERSHIP_LOST
-                    ? QuorumErrors.withRepeatHint(e)
-                    : e;
+            throw e.code() == ErrorCode.LEADERSHIP_LOST ? QuorumErrors.withRepeatHint(e) : e;
         }
     }
 
@@ -199,7 +196,9 @@ final class MembersCommand {
             if (e.code() != ErrorCode.LEADERSHIP_LOST) {
                 throw e;
             }
-            quorum.streams().note("repeating the request after a leader change: " + e.detail().getMessage());
+            quorum.streams()
+                    .note("repeating the request after a leader change: "
+                            + e.detail().getMessage());
             pause();
             return session.call(method, request);
         }

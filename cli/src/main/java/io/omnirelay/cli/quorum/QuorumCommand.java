@@ -1,6 +1,5 @@
 package io.omnirelay.cli.quorum;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.ContextResolver.Source;
@@ -173,7 +172,9 @@ public final class QuorumCommand {
         try {
             state().rememberContext(context);
         } catch (RegistryException e) {
-            streams.err().println("note: " + e.getMessage() + ". Select this quorum in later commands with --context " + context);
+            streams.err()
+                    .println("note: " + e.getMessage() + ". Select this quorum in later commands with --context "
+                            + context);
         }
     }
 

@@ -1,23 +1,23 @@
 package io.omnirelay.cli.quorum;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.LocalRegions;
+import io.omnirelay.cli.doctor.Finding;
+import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.Layout;
-import io.omnirelay.cli.quorum.process.Startup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.format.DateTimeParseException;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import io.omnirelay.cli.doctor.Finding;
-import java.util.Collection;
-import io.omnirelay.cli.ops.members.LostMembers;
 
 /** The errors of the {@code omnirelay quorum} commands. */
 final class QuorumErrors {
@@ -30,7 +30,8 @@ final class QuorumErrors {
     static RegistryException contextIsRemote(ContextResolver resolver) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "this command manages local nodes, but the quorum of " + resolver.clientYaml() + " has no nodes in " + resolver.directory(),
+                "this command manages local nodes, but the quorum of " + resolver.clientYaml() + " has no nodes in "
+                        + resolver.directory(),
                 "Start and stop the nodes on their hosts, or specify the directory of a local quorum"
                         + " with --data.");
     }
@@ -39,7 +40,8 @@ final class QuorumErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--node " + node + " is ambiguous, because every region has a node with that ID",
-                "Specify the region too, for example: --data " + regions.directory().resolve(regions.current()));
+                "Specify the region too, for example: --data "
+                        + regions.directory().resolve(regions.current()));
     }
 
     static RegistryException noQuorum(Layout layout) {
@@ -51,9 +53,7 @@ final class QuorumErrors {
 
     static RegistryException nodeNotInDirectory(String node, Layout layout, List<String> nodes) {
         return RegistryException.of(
-                ErrorCode.NOT_FOUND,
-                "no node " + node + " in " + layout.directory(),
-                specifyOneOf(nodes));
+                ErrorCode.NOT_FOUND, "no node " + node + " in " + layout.directory(), specifyOneOf(nodes));
     }
 
     static RegistryException noLogs(Path directory) {
@@ -65,24 +65,17 @@ final class QuorumErrors {
     }
 
     static RegistryException nodeNotLocal(String node, Collection<String> nodes) {
-        return RegistryException.of(
-                ErrorCode.NOT_FOUND,
-                "no node " + node + " on this machine",
-                specifyOneOf(nodes));
+        return RegistryException.of(ErrorCode.NOT_FOUND, "no node " + node + " on this machine", specifyOneOf(nodes));
     }
 
     static RegistryException nodeOptionNotMember(@Nullable String node, List<String> members) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "--node: " + node + " is not a member of the quorum",
-                specifyOneOf(members));
+                ErrorCode.INVALID_REQUEST, "--node: " + node + " is not a member of the quorum", specifyOneOf(members));
     }
 
     static RegistryException notMember(String member, List<String> members) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                member + " is not a member of the quorum",
-                specifyOneOf(members));
+                ErrorCode.INVALID_REQUEST, member + " is not a member of the quorum", specifyOneOf(members));
     }
 
     // Creating and starting a quorum
@@ -118,15 +111,19 @@ final class QuorumErrors {
     static RegistryException optionsDifferFromQuorum(Layout layout, List<Endpoint> endpoints) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the options do not match the existing quorum in " + layout.directory() + ", which has " + endpoints.size() + " nodes and base port " + endpoints.getFirst().httpsPort(),
+                "the options do not match the existing quorum in " + layout.directory() + ", which has "
+                        + endpoints.size() + " nodes and base port "
+                        + endpoints.getFirst().httpsPort(),
                 "Omit --nodes and --base-port, or specify another directory with --data.");
     }
 
     static RegistryException directoryOfJoinedMember(Layout layout, String node) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot create a quorum in " + layout.directory() + ": it contains the files of " + node + ", a member that joined an existing quorum",
-                "Start that member with its service manager, or run: omnirelay server run --config " + layout.config(node));
+                "cannot create a quorum in " + layout.directory() + ": it contains the files of " + node
+                        + ", a member that joined an existing quorum",
+                "Start that member with its service manager, or run: omnirelay server run --config "
+                        + layout.config(node));
     }
 
     static RegistryException invalidNodeCount(int count) {
@@ -138,8 +135,8 @@ final class QuorumErrors {
 
     static ErrorDetail majorityLost(Finding finding, LostMembers lostMembers) {
         return RegistryException.detail(ErrorCode.NO_QUORUM, finding.observation(), lostMembers.hint())
-.setApplied(ErrorDetail.Applied.APPLIED_NO)
-.build();
+                .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                .build();
     }
 
     /** Takes the code as text, because some codes of {@code quorum up} are not {@link ErrorCode} values. */
@@ -155,7 +152,8 @@ final class QuorumErrors {
     static RegistryException optionsDifferFromRegions(LocalRegions regions) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the options do not match the existing regions: " + regions.directory() + " was created with " + regions.options(),
+                "the options do not match the existing regions: " + regions.directory() + " was created with "
+                        + regions.options(),
                 "Specify the same options, or another directory with --data.");
     }
 
@@ -200,8 +198,7 @@ final class QuorumErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "NODE: '" + node + "' is not a valid node id",
-                "Specify 1 to 63 letters, digits, dots, underscores or dashes, starting with a letter or"
-                        + " digit.");
+                "Specify 1 to 63 letters, digits, dots, underscores or dashes, starting with a letter or" + " digit.");
     }
 
     static RegistryException removalNotConfirmed(String action) {
@@ -227,7 +224,8 @@ final class QuorumErrors {
     }
 
     static RegistryException withRepeatHint(RegistryException error) {
-        return new RegistryException(error.detail().toBuilder().setHint(REPEAT_HINT).build());
+        return new RegistryException(
+                error.detail().toBuilder().setHint(REPEAT_HINT).build());
     }
 
     // Restarts and upgrades
@@ -243,7 +241,10 @@ final class QuorumErrors {
     static RegistryException membersAreRemote(List<Endpoint> endpoints) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot restart members that run on other hosts: " + endpoints.stream().map(endpoint -> endpoint.node() + " on " + endpoint.host()).collect(Collectors.joining(", ")),
+                "cannot restart members that run on other hosts: "
+                        + endpoints.stream()
+                                .map(endpoint -> endpoint.node() + " on " + endpoint.host())
+                                .collect(Collectors.joining(", ")),
                 "Specify a restart command, such as --exec 'ssh \"$OMNIRELAY_HOST\" sudo systemctl"
                         + " restart meshkit-registry'. Or restart the members one at a time, the leader last, and"
                         + " wait after each until omnirelay quorum status shows that all are ready.");
@@ -284,15 +285,14 @@ final class QuorumErrors {
     static RegistryException clusterIdUnknown(Layout layout) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot determine the cluster ID: " + layout.clientYaml() + " does not exist, and the CA certificate does not contain the ID",
+                "cannot determine the cluster ID: " + layout.clientYaml()
+                        + " does not exist, and the CA certificate does not contain the ID",
                 "Copy the quorum's client.yaml to " + layout.directory());
     }
 
     static RegistryException nodesWithHost() {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "--nodes cannot be combined with --host",
-                "Specify one of them.");
+                ErrorCode.INVALID_REQUEST, "--nodes cannot be combined with --host", "Specify one of them.");
     }
 
     static RegistryException credentialsAtRisk(List<String> problems) {
@@ -321,7 +321,8 @@ final class QuorumErrors {
     static RegistryException directoryOutOfDate(String node, ErrorDetail error) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the quorum's directory is out of date: " + node + " is running, but authentication failed: " + Visible.escapeLine(error.getMessage()),
+                "the quorum's directory is out of date: " + node + " is running, but authentication failed: "
+                        + Visible.escapeLine(error.getMessage()),
                 "A CA was rotated, or the administrator's credential is no longer valid."
                         + " Replace this copy with the quorum's current directory, and save a new backup.");
     }
@@ -378,7 +379,8 @@ final class QuorumErrors {
     static RegistryException workloadsNotRenewed(CaRotation.Kind kind, String purpose, List<String> workloads) {
         return rotationPaused(
                 kind,
-                "workloads must renew their certificates " + purpose + " (" + workloads.size() + " left, such as " + workloads.getFirst() + ")",
+                "workloads must renew their certificates " + purpose + " (" + workloads.size() + " left, such as "
+                        + workloads.getFirst() + ")",
                 "Repeat the command once those certificates have been renewed or have expired."
                         + " To proceed now, add --force; those workloads may then have to join again.");
     }

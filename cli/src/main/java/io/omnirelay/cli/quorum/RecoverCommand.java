@@ -1,19 +1,17 @@
 package io.omnirelay.cli.quorum;
 
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
 import io.meshkit.v1.RenewalCheck;
-import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.quorum.files.Layout;
@@ -208,8 +206,7 @@ final class RecoverCommand implements Callable<Integer> {
             case "verified" -> RenewalCheck.Accept.ACCEPT_VERIFIED;
             case "all" -> RenewalCheck.Accept.ACCEPT_ALL;
             case "none" -> RenewalCheck.Accept.ACCEPT_UNSPECIFIED;
-            default ->
-                throw QuorumErrors.invalidLostRenewals(lostRenewals);
+            default -> throw QuorumErrors.invalidLostRenewals(lostRenewals);
         };
     }
 
@@ -432,8 +429,9 @@ final class RecoverCommand implements Callable<Integer> {
         for (NodeProcess process : runningNodes(layout)) {
             String node = process.node();
             process.find()
-                    .ifPresent(
-                            running -> quorum.streams().out().println(process.stop(running, STOP_GRACE).describe(node, STOP_GRACE)));
+                    .ifPresent(running -> quorum.streams()
+                            .out()
+                            .println(process.stop(running, STOP_GRACE).describe(node, STOP_GRACE)));
             if (process.isDataLocked()) {
                 throw QuorumErrors.nodeStillRunning(node);
             }

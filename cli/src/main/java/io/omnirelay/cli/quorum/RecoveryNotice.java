@@ -37,9 +37,9 @@ record RecoveryNotice(
                 && !report.getHasRenewalKey()
                 && report.getWorkloads() > 0) {
             problems.add("Certificates renewed after the recovery source was saved cannot be verified,"
-                            + " because the source is from before feature level 4 or was saved without mesh.admin."
-                            + " Workloads that have renewed since must join again."
-                            + " If you are sure that the workload CA's key was not stolen, add --lost-renewals all.");
+                    + " because the source is from before feature level 4 or was saved without mesh.admin."
+                    + " Workloads that have renewed since must join again."
+                    + " If you are sure that the workload CA's key was not stolen, add --lost-renewals all.");
         }
         return problems;
     }
@@ -65,8 +65,8 @@ record RecoveryNotice(
         return report.getFirstRevision() <= TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis())
                 ? List.of()
                 : List.of("The fencing tokens in the recovery source are ahead of this machine's clock,"
-                                + " from which new tokens are derived, so a second recovery from it could issue"
-                                + " the same tokens again. Check the clock, and use this source only once.");
+                        + " from which new tokens are derived, so a second recovery from it could issue"
+                        + " the same tokens again. Check the clock, and use this source only once.");
     }
 
     private List<String> regionWarnings() {
@@ -78,8 +78,8 @@ record RecoveryNotice(
             return others.contains(Regions.currentEpoch(report.getReplication()).getRegion())
                     ? List.of()
                     : List.of("This region was the primary at the recovered revision."
-                                    + " It waits until another region is promoted, and then discards the changes"
-                                    + " which that region lacks. They remain in its audit history.");
+                            + " It waits until another region is promoted, and then discards the changes"
+                            + " which that region lacks. They remain in its audit history.");
         }
         String independence =
                 "The recovered quorum is independent: it accepts writes, grants locks that may have a holder in"
@@ -90,7 +90,7 @@ record RecoveryNotice(
         }
         return hasRegionLink
                 ? List.of("The quorum's files are linked to other regions, but the recovered data lists no"
-                                + " other region. " + independence
+                        + " other region. " + independence
                         + " If replication was set up later, recover from a newer source with --rejoin.")
                 : List.of();
     }

@@ -1,7 +1,5 @@
 package io.omnirelay.cli.quorum;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.LocalRegions;
 import io.omnirelay.cli.quorum.files.Layout;

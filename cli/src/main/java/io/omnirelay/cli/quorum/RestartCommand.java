@@ -1,10 +1,10 @@
 package io.omnirelay.cli.quorum;
-import java.util.function.Consumer;
-import io.omnirelay.cli.ops.members.QuorumView;
 
 import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.ops.members.QuorumView;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
@@ -33,6 +33,7 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions({"--timeout", "--consistency"})
 final class RestartCommand implements Callable<Integer> {
     private static final Consumer<QuorumView> NO_FOLLOW_UP = view -> {};
+
     @ParentCommand
     QuorumCommand quorum;
 

@@ -1,11 +1,10 @@
 package io.omnirelay.cli.quorum;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
-import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.RollingRestart;
@@ -23,7 +22,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Runs a rolling restart for {@code quorum restart} or {@code quorum upgrade}, and prints its progress. Members are

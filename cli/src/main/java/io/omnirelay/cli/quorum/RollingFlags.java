@@ -1,6 +1,5 @@
 package io.omnirelay.cli.quorum;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.time.Duration;
 import java.time.Instant;

@@ -97,8 +97,9 @@ final class RunningMembers {
                             new CallSettings(QUERY_TIMEOUT, node.node(), false)));
                 } catch (RegistryException e) {
                     streams.err()
-                            .println("note: " + node.node() + " failed to list its CAs, so the local keys were not compared with"
-                                            + " them: "
+                            .println("note: " + node.node()
+                                    + " failed to list its CAs, so the local keys were not compared with"
+                                    + " them: "
                                     + Visible.escapeLine(e.detail().getMessage()));
                 }
             }

@@ -38,7 +38,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "scrub",
         description = "Verifies the checksums of the members' files, one member at a time, and waits for the"
-                        + " results. A member that finds damage stops serving until its data is replaced.",
+                + " results. A member that finds damage stops serving until its data is replaced.",
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
             "0:No member found damage.",

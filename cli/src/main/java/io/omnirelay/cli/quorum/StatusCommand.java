@@ -1,7 +1,6 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.LocalRegions;
@@ -28,8 +27,8 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "status",
-        description = "Shows the status that each member reports, including members that client.yaml does not"
-                        + " list.",
+        description =
+                "Shows the status that each member reports, including members that client.yaml does not" + " list.",
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
             "0:The quorum serves, even if some members do not.",
@@ -95,7 +94,11 @@ final class StatusCommand implements Callable<Integer> {
         }
         return new QuorumView(
                 List.of(view.find(node)
-                        .orElseThrow(() -> QuorumErrors.nodeOptionNotMember(node, view.nodes().stream().map(QuorumView.NodeStatus::node).toList()))),
+                        .orElseThrow(() -> QuorumErrors.nodeOptionNotMember(
+                                node,
+                                view.nodes().stream()
+                                        .map(QuorumView.NodeStatus::node)
+                                        .toList()))),
                 view.removed());
     }
 }

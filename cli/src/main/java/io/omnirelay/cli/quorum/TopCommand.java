@@ -1,12 +1,11 @@
 package io.omnirelay.cli.quorum;
-import picocli.CommandLine.ExitCode;
 
 import io.meshkit.api.ErrorCode;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.output.Screen;
 import io.omnirelay.cli.output.Streams;
@@ -16,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -59,7 +59,9 @@ public final class TopCommand implements Callable<Integer> {
             Duration timeout = global.settings(POLL_TIMEOUT).deadline();
             TopSample sample = TopSample.take(poll, session.client(), timeout);
             if (!streams.canRedraw()) {
-                TopView.ofFirstSample(sample).renderLines(streams, UNLIMITED_WIDTH).forEach(streams.out()::println);
+                TopView.ofFirstSample(sample)
+                        .renderLines(streams, UNLIMITED_WIDTH)
+                        .forEach(streams.out()::println);
                 return sample.view().ready() ? 0 : ErrorCode.NO_QUORUM.exitCode();
             }
             Screen screen = new Screen(streams, streams.window());

@@ -1,21 +1,15 @@
 package io.omnirelay.cli.quorum;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Model.CommandSpec;
-import io.omnirelay.cli.startup.HelpPageWriter;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.cli.installation.AotCache;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
-import io.omnirelay.cli.installation.AotCache;
 import io.omnirelay.cli.startup.CommandLineJar;
-
+import io.omnirelay.cli.startup.HelpPageWriter;
 import io.omnirelay.cli.startup.NativeLibraries;
 import io.omnirelay.cli.startup.Training;
 import java.io.IOException;
@@ -27,8 +21,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code omnirelay quorum train}: creates the JVM's ahead-of-time (AOT) caches for the server and the CLI, which
@@ -55,7 +51,8 @@ final class TrainCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;
 
-@Spec CommandSpec spec;
+    @Spec
+    CommandSpec spec;
 
     @Option(names = "--if-stale", description = "Do nothing if the caches match the jars and the JDK.")
     boolean ifStale;
@@ -63,9 +60,8 @@ final class TrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Installation installation = Installation.ofProcess().requireServer();
-        AotCache serverCache = installation
-                .aotCache(Installation.SERVER)
-                .orElseThrow(() -> QuorumErrors.installationUnknown());
+        AotCache serverCache =
+                installation.aotCache(Installation.SERVER).orElseThrow(() -> QuorumErrors.installationUnknown());
         AotCache cliCache = installation.aotCache(Installation.COMMAND_LINE).orElseThrow();
         BooleanSupplier canSkipTraining = () -> ifStale && serverCache.isCurrent() && cliCache.isCurrent();
         if (canSkipTraining.getAsBoolean()) {

@@ -1,15 +1,13 @@
 package io.omnirelay.cli.quorum;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
-import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.ContextResolver.Source;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.LocalRegions;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
@@ -118,7 +116,9 @@ final class UpCommand implements Callable<Integer> {
         if (isNew) {
             create(layout, report.messageStream());
         } else if (chaos) {
-            quorum.streams().err().println("note: --chaos has no effect on an existing quorum; set chaos.enabled in each node's"
+            quorum.streams()
+                    .err()
+                    .println("note: --chaos has no effect on an existing quorum; set chaos.enabled in each node's"
                             + " server.yaml instead");
         }
         List<Endpoint> endpoints = ClientContext.load(layout.clientYaml()).endpoints();

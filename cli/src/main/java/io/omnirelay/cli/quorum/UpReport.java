@@ -1,7 +1,6 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.ops.members.LostMembers;
@@ -35,7 +34,6 @@ record UpReport(Layout layout, String upCommandLine, boolean isNew, Format forma
     static UpReport ofExistingQuorum(Layout layout, String upCommandLine, Format format, Streams streams) {
         return new UpReport(layout, upCommandLine, false, format, streams);
     }
-
 
     /** Returns the stream for messages, which is standard error if standard output carries JSON or YAML. */
     PrintStream messageStream() {

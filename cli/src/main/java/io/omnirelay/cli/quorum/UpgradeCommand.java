@@ -1,7 +1,5 @@
 package io.omnirelay.cli.quorum;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.FinalizeUpgradeRequest;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.QuorumServiceGrpc;

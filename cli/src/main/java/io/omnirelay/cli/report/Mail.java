@@ -29,8 +29,8 @@ record Mail(MailTarget target, Path configFile) implements Receiver {
         }
         if (target.getUser().isEmpty() != target.getPasswordFile().isEmpty()
                 || (target.getPlaintext() && !target.getUser().isEmpty())) {
-            throw new IllegalArgumentException("mail: user and passwordFile must be set together, and cannot be combined with"
-                            + " plaintext");
+            throw new IllegalArgumentException(
+                    "mail: user and passwordFile must be set together, and cannot be combined with" + " plaintext");
         }
         // Parses the addresses only to validate them.
         parseAddress(target.getFrom());

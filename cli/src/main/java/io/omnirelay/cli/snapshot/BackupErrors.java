@@ -1,4 +1,5 @@
 package io.omnirelay.cli.snapshot;
+
 import com.google.protobuf.Timestamp;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -28,36 +29,32 @@ final class BackupErrors {
                 ErrorCode.INVALID_REQUEST,
                 name + " is not a backup",
                 "To create a backup, use omnirelay mesh backup save. To load a file of records, use omnirelay"
-                            + " mesh import.");
+                        + " mesh import.");
     }
 
     static RegistryException unsupportedFormat(String name, int format, int newestFormat) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                name + " has format " + format + ", but this version of omnirelay reads only backup formats 1 to " + newestFormat,
+                name + " has format " + format + ", but this version of omnirelay reads only backup formats 1 to "
+                        + newestFormat,
                 "Use the version of omnirelay that created it, or a later one.");
     }
 
     static RegistryException damaged(String name, String reason) {
         return RegistryException.of(
-                ErrorCode.CORRUPTION,
-                name + " is damaged: " + reason,
-                "Use another copy of it, or another backup.");
+                ErrorCode.CORRUPTION, name + " is damaged: " + reason, "Use another copy of it, or another backup.");
     }
 
     static RegistryException unreadable(String name, IOException cause) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "cannot read " + name + ": " + FileErrors.reason(cause),
-                "",
-                cause);
+                ErrorCode.INVALID_REQUEST, "cannot read " + name + ": " + FileErrors.reason(cause), "", cause);
     }
 
     static RegistryException contentHashMismatch(BackupFile file, long revision) {
         return RegistryException.of(
                 ErrorCode.CORRUPTION,
                 "the records of " + file.name() + " do not match the content hash that the registry reported at"
-                            + " revision " + revision,
+                        + " revision " + revision,
                 "Save a new backup with a credential that can read all records, using the same version"
                         + " of omnirelay as the nodes.");
     }
@@ -68,14 +65,18 @@ final class BackupErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--history: no backup has the history ID " + historyId,
-                "Specify one of " + folder.histories().stream().map(SavedHistory::id).collect(Collectors.joining(", ")) + ".");
+                "Specify one of "
+                        + folder.histories().stream().map(SavedHistory::id).collect(Collectors.joining(", ")) + ".");
     }
 
     static RegistryException notRestorable(SavedHistory history, BackupFolder folder, int historyCount) {
         return RegistryException.of(
                 history.newest().isIntact() ? ErrorCode.INVALID_REQUEST : ErrorCode.CORRUPTION,
                 RestorePointSelector.describeProblem(history.newest()),
-                folder.isDirectory() ? "The backups hold " + folder.describeRestorable() + (historyCount > 1 ? ". Select another series of backups with --history." : ".") : "Specify the directory that contains it together with the earlier backups.");
+                folder.isDirectory()
+                        ? "The backups hold " + folder.describeRestorable()
+                                + (historyCount > 1 ? ". Select another series of backups with --history." : ".")
+                        : "Specify the directory that contains it together with the earlier backups.");
     }
 
     static RegistryException revisionNotSaved(long revision, BackupFolder folder) {
@@ -88,7 +89,8 @@ final class BackupErrors {
     static RegistryException ambiguousRevision(long revision, List<RestorePoint> points) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "revision " + revision + " is ambiguous: it has different records in the backup histories " + points.stream().map(point -> point.history().id()).collect(Collectors.joining(", ")),
+                "revision " + revision + " is ambiguous: it has different records in the backup histories "
+                        + points.stream().map(point -> point.history().id()).collect(Collectors.joining(", ")),
                 "Choose one with --history. To see when each was saved, use: omnirelay mesh backup list");
     }
 

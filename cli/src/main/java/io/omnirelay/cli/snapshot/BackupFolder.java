@@ -1,6 +1,5 @@
 package io.omnirelay.cli.snapshot;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.BackupHeader;
 import io.omnirelay.internal.files.TemporaryFile;
@@ -68,9 +67,7 @@ public final class BackupFolder implements AutoCloseable {
         if (Files.isDirectory(path)) {
             BackupFolder folder = scanDirectory(path);
             if (folder.histories.isEmpty()) {
-                throw folder.isEmpty()
-                        ? BackupErrors.noBackups(path)
-                        : folder.readErrors.getFirst();
+                throw folder.isEmpty() ? BackupErrors.noBackups(path) : folder.readErrors.getFirst();
             }
             return folder;
         }

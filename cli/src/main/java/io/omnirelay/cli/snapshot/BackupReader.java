@@ -1,13 +1,11 @@
 package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupEnd;
 import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.BackupPart;
-import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.internal.secrets.Sha256;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -90,7 +88,8 @@ final class BackupReader {
                         // Revisions must be consecutive, except that the entry of an earlier restore may skip ahead.
                         boolean isRestoreJump = entry.getRevision() > revision && BackupFile.replacesRecords(entry);
                         if (entry.getRevision() != revision + 1 && !isRestoreJump) {
-                            throw BackupErrors.damaged(name, "revision " + (revision + 1) + " is missing from its audit history");
+                            throw BackupErrors.damaged(
+                                    name, "revision " + (revision + 1) + " is missing from its audit history");
                         }
                         revision = entry.getRevision();
                         reader.entry(entry);

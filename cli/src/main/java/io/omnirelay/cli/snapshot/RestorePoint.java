@@ -2,9 +2,8 @@ package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;

@@ -2,14 +2,11 @@ package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.output.Names;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +46,8 @@ public final class RestorePointSelector {
     public static String describeProblem(BackupFile file) {
         return file.damage()
                 .map(damage -> damage.detail().getMessage())
-                .orElse(file.name() + " cannot be restored: an earlier backup that it depends on is missing or damaged");
+                .orElse(file.name()
+                        + " cannot be restored: an earlier backup that it depends on is missing or damaged");
     }
 
     /** Returns the newest restorable revision of the preferred history. It never falls back to another history. */

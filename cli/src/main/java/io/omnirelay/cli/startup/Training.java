@@ -1,11 +1,10 @@
 package io.omnirelay.cli.startup;
-import io.omnirelay.cli.installation.AotCache;
-
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
+import io.omnirelay.cli.installation.AotCache;
 import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.quorum.files.Layout;
@@ -141,7 +140,7 @@ public record Training(Installation installation, Layout layout, Map<String, Str
         command.addAll(flags);
         command.addAll(cache.creationFlags());
         command.addAll(List.of("-cp", program.classPath()));
-        runToCompletion(command, "making " + cache.file());
+        runToCompletion(command, "the creation of " + cache.file());
         cache.complete(fingerprint);
     }
 
@@ -193,7 +192,9 @@ public record Training(Installation installation, Layout layout, Map<String, Str
                 lastError = e;
             }
         }
-        throw lastError == null ? trainingError("there is no free port") : lastError;
+        throw lastError == null
+                ? trainingError("failed to find free ports for the temporary training quorum")
+                : lastError;
     }
 
     private static RegistryException trainingError(String description) {

@@ -106,7 +106,7 @@ class ContextResolverTest {
         Files.delete(byDefault.resolve("client.yaml"));
         // Its only node cannot start: there is no such Java flag.
         Cli.Result up = cli.with("OMNIRELAY_SERVER_JAVA_OPTS", "-XX:NoSuchFlag").run("quorum", "up", "--wait", "20");
-        assertThat(up.out()).doesNotContain("Made a new quorum");
+        assertThat(up.out()).doesNotContain("Created a new quorum");
         assertThat(up.err()).contains("in " + other, "NoSuchFlag");
     }
 

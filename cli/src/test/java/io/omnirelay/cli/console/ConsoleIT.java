@@ -91,7 +91,7 @@ class ConsoleIT {
                 "#quorum",
                 "What node-1 holds",
                 "#replication",
-                "takes part in no replication",
+                "Replication is not configured",
                 "#approvals?q=nothing",
                 "No approval matches",
                 "#transport",

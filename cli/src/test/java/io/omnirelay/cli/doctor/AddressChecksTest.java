@@ -20,8 +20,8 @@ class AddressChecksTest {
     @Test
     void contextWithAFormerMember_isAWarning() {
         assertThat(AddressChecks.checkContext(endpoints("a", "b", "c"), MEMBERS).map(Finding::toLine))
-                .contains(
-                        "client.yaml: it lists a, b, c, but the members are b, c, d." + " Update its endpoints: omnirelay context refresh");
+                .contains("client.yaml: it lists a, b, c, but the members are b, c, d."
+                        + " Update its endpoints: omnirelay context refresh");
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.omnirelay.cli.file;
-import io.omnirelay.cli.input.StructReader;
-import io.omnirelay.cli.input.YamlText;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.input.StructReader;
+import io.omnirelay.cli.input.YamlText;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.Charset;

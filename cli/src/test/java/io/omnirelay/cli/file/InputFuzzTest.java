@@ -1,14 +1,14 @@
 package io.omnirelay.cli.file;
-import io.omnirelay.cli.input.MessageReader;
-import io.omnirelay.cli.input.StructReader;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.testing.FuzzTarget;
 import io.meshkit.testing.FuzzTargets;
 import io.meshkit.v1.TransactRequest;
 import io.omnirelay.cli.adapters.RecordAdapters;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.output.JsonPathTemplate;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;

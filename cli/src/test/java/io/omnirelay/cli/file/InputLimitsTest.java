@@ -1,5 +1,4 @@
 package io.omnirelay.cli.file;
-import io.omnirelay.cli.input.StructReader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +13,7 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.PeerStatus;
 import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.JsonPathTemplate;
 import io.omnirelay.cli.output.Names;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.Peer;
 import io.omnirelay.cli.adapters.RecordAdapters;

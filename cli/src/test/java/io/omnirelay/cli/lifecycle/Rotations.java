@@ -95,7 +95,7 @@ final class Rotations {
         if (paused == null) {
             finished.add(rotation);
             if (!isOfMembers(rotation.ca())) {
-                clients.refuse(rotation.holder(), "of a retired CA");
+                clients.refuse(rotation.holder(), "belongs to a retired CA");
             }
         }
     }

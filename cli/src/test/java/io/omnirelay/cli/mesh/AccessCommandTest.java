@@ -256,7 +256,9 @@ class AccessCommandTest {
         Cli.Result result = run("mesh access tokens issue ci --request-id id-1");
         assertThat(result.exitCode()).isZero();
         assertThat(result.out()).contains("replayed from an earlier request");
-        assertThat(result.err()).contains("token t-1 was issued by an earlier request").contains("revoke it and issue another");
+        assertThat(result.err())
+                .contains("token t-1 was issued by an earlier request")
+                .contains("revoke it and issue another");
         Cli.Result only = run("mesh access tokens issue ci --request-id id-1 --secret-only");
         assertThat(only.exitCode()).isEqualTo(ErrorCode.PRECONDITION_FAILED.exitCode());
         assertThat(only.out()).isEmpty();

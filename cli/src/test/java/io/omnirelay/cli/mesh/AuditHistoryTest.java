@@ -192,14 +192,14 @@ class AuditHistoryTest {
         change(3, journal.get(2).toBuilder().setActor("somebody else"));
         Cli.Result result = run("mesh audit verify");
         assertThat(result.exitCode()).isEqualTo(ErrorCode.CORRUPTION.exitCode());
-        assertThat(result.err()).contains("audit entry 3 does not follow").contains(hash(3));
+        assertThat(result.err()).contains("audit entry 3 breaks the hash chain").contains(hash(3));
     }
 
     @Test
     void verify_changedEntryWithANewHash_isFoundAtTheNext() {
         AuditEntry forged = journal.get(2).toBuilder().setReason("none").build();
         change(3, forged.toBuilder().setHash(AuditChain.hash(journal.get(1).getHash(), forged)));
-        assertThat(run("mesh audit verify").err()).contains("audit entry 4 does not follow");
+        assertThat(run("mesh audit verify").err()).contains("audit entry 4 breaks the hash chain");
     }
 
     @Test
@@ -208,7 +208,7 @@ class AuditHistoryTest {
         change(5, forged.toBuilder().setHash(AuditChain.hash(journal.get(3).getHash(), forged)));
         Cli.Result result = run("mesh audit verify");
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("node-1 says that the chain's hash at revision 5 is " + nodeSays);
+        assertThat(result.err()).contains("node-1 reports the audit hash " + nodeSays + " at revision 5");
     }
 
     @Test
@@ -216,7 +216,7 @@ class AuditHistoryTest {
         journal.remove(2);
         Cli.Result result = run("mesh audit verify");
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("CORRUPTION: the audit history has no entry of revision 3");
+        assertThat(result.err()).contains("CORRUPTION: the audit history is missing the entry for revision 3");
     }
 
     @Test
@@ -230,7 +230,7 @@ class AuditHistoryTest {
         assertThat(run("mesh audit verify --after 2=" + hash(2)).out()).contains("verified 3 entries, revisions 3–5\n");
         Cli.Result gone = run("mesh audit verify --after 1=" + hash(1));
         assertThat(gone.exitCode()).isEqualTo(ErrorCode.COMPACTED.exitCode());
-        assertThat(gone.err()).contains("audit entry 2 is no longer kept");
+        assertThat(gone.err()).contains("audit entry 2 has been compacted");
     }
 
     @Test

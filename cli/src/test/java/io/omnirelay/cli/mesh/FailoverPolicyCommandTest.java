@@ -68,7 +68,7 @@ class FailoverPolicyCommandTest {
 
     @Test
     void update_keepsTheRestOfThePolicy_andSaysWhatIsMissing() {
-        assertThat(importNotes).contains("cluster eu: the mode automatic has no effect until unhealthyFor is set");
+        assertThat(importNotes).contains("cluster eu: automatic failover has no effect until unhealthyFor is set");
         assertThat(update("eu --unhealthy-for 1m")).contains("us is not ready");
         update("us --ready true");
         assertThat(update("eu --failover-cooldown 0s --priority 7")).isEmpty();

@@ -172,10 +172,12 @@ class ImportExportTest {
         assertThat(failed.exitCode()).isEqualTo(ErrorCode.ALREADY_EXISTS.exitCode());
         assertThat(failed.out())
                 .contains("2 unchanged, 4 failed")
-                .contains("failed: cluster us: ALREADY_EXISTS: it exists, and differs in region")
-                .contains("failed: peer p-1: ALREADY_EXISTS: it exists, and differs in meshVersion")
-                .contains("failed: shard events/s-1: ALREADY_EXISTS: it exists, and differs in capacityHint")
-                .contains("failed: config mesh: ALREADY_EXISTS: it exists, and differs in document.limits.rps");
+                .contains("failed: cluster us: ALREADY_EXISTS: the record already exists, and differs in region")
+                .contains("failed: peer p-1: ALREADY_EXISTS: the record already exists, and differs in meshVersion")
+                .contains(
+                        "failed: shard events/s-1: ALREADY_EXISTS: the record already exists, and differs in capacityHint")
+                .contains(
+                        "failed: config mesh: ALREADY_EXISTS: the record already exists, and differs in document.limits.rps");
         assertThat(importing("--skip-existing").out()).contains("2 unchanged, 4 skipped, 0 failed");
         assertThat(changes()).hasSize(6);
 
@@ -261,7 +263,7 @@ class ImportExportTest {
                 .contains("7 errors")
                 .contains("line 3, column 1: piers: unknown field; did you mean peers?")
                 .contains("line 4, column 27: clusters[0].state: 'sleepy' is not a valid cluster state."
- + " Specify one of: active")
+                        + " Specify one of: active")
                 .contains("line 6, column 13: peers[0].zoen: unknown field; did you mean zone?")
                 .contains("line 7, column 5: peers[1]: 'p' is already defined on line 6")
                 .contains("line 8, column 5: peers[2]: id is missing")

@@ -149,14 +149,15 @@ class TransportCommandTest {
 
         assertThat(text.exitCode()).as(text.out()).isEqualTo(1);
         assertThat(text.out())
-                .contains("error nothing-preferred control-plane: no preferred way is left\n"
-                        + "  hint: leave one of http3+protobuf, grpc-h3+protobuf, grpc+protobuf\n")
+                .contains("error nothing-preferred control-plane: the policy forbids all of this category's"
+                        + " preferred combinations of transport and encoding\n"
+                        + "  hint: Allow at least one of http3+protobuf, grpc-h3+protobuf, grpc+protobuf.\n")
                 .contains("\nINVALID: ");
         assertThat(json.exitCode()).as(json.out()).isEqualTo(1);
         assertThat(json.out())
                 .contains("\"valid\" : false")
                 .contains("\"rule\" : \"unknown-category\"")
-                .contains("\"hint\" : \"did you mean control-plane?\"");
+                .contains("\"hint\" : \"Did you mean control-plane?\"");
     }
 
     @Test

@@ -36,7 +36,7 @@ class MemberJoinCommandTest {
                 "a/b|--server=h:1|NODE: 'a/b' is not a valid node id",
                 "node-4|--server=h|host:port",
                 "node-4|--base-port=65533|--base-port: 65533 is out of range",
-                "node-4|--token=mkj_x|that is no join token",
+                "node-4|--token=mkj_x|the join token is malformed",
             })
     void join_badInput_isNamed(String node, String option, String message) {
         Cli.Result refused = option.startsWith("--server") ? join(node, option) : join(node, "--server=h:1", option);
@@ -73,7 +73,7 @@ class MemberJoinCommandTest {
         Cli.Result silent = join("node-4", "--server", "127.0.0.1:1");
 
         assertThat(silent.exitCode()).isEqualTo(9);
-        assertThat(silent.err()).contains("127.0.0.1:1 cannot be asked");
+        assertThat(silent.err()).contains("failed to join through 127.0.0.1:1");
         Path attempt = directory.resolve(".node.joining/attempt");
         String kept = Files.readString(attempt);
         assertThat(kept)

@@ -2,10 +2,10 @@ package io.omnirelay.cli.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnirelay.cli.installation.AotCache;
 import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.quorum.process.NodeFlags;
 import io.omnirelay.cli.quorum.process.NodeProcess;
-import io.omnirelay.cli.installation.AotCache;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.omnirelay.cli.startup;
-import io.omnirelay.cli.installation.AotCache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnirelay.cli.installation.AotCache;
 import io.omnirelay.cli.installation.Installation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

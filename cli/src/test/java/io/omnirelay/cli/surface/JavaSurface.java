@@ -46,6 +46,7 @@ final class JavaSurface {
         Class<?> outer = type.getEnclosingClass();
         return !type.getPackageName().startsWith("io.meshkit.client.internal.")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal")
+                && !type.getPackageName().equals("io.omnirelay.transport.internal.tls")
                 && !type.getPackageName().startsWith("io.omnirelay.internal.")
                 && !type.isSynthetic()
                 && !type.isAnonymousClass()

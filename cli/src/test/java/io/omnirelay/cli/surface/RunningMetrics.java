@@ -24,7 +24,7 @@ import javax.net.ssl.TrustManager;
 /** The part of {@link Surface#METRICS} that only a running quorum tells. */
 public final class RunningMetrics {
     private static final Pattern FORMER =
-            Pattern.compile("(?m)^# HELP (\\S+) (?:Former name of|A number of the Raft library that).*");
+            Pattern.compile("(?m)^# HELP (\\S+) (?:Former name of|Apache Ratis metric without).*");
 
     private RunningMetrics() {}
 

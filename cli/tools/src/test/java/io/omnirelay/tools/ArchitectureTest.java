@@ -15,6 +15,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.omnirelay.cli.common.GlobalOptions;
+import io.omnirelay.transport.OmniRelayServer;
+import io.omnirelay.transport.client.FirstConnection;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -118,11 +120,24 @@ class ArchitectureTest {
             new Layer("io.meshkit.report"),
             new Layer("io.meshkit.probes", contract()),
             new Layer("io.meshkit.dns", resideInAPackage("io.omnirelay.transport..")),
-            new Layer("io.omnirelay.agent", contract().or(resideInAnyPackage("io.meshkit.client", "io.meshkit.domain..", "io.meshkit.probes", "io.meshkit.dns", "io.omnirelay.cli.input", "io.omnirelay.cli.output", "io.omnirelay.cli.platform", "io.omnirelay.transport..", "io.omnirelay.pki"))),
-new Layer(
+            new Layer(
+                    "io.omnirelay.agent",
+                    contract()
+                            .or(resideInAnyPackage(
+                                    "io.meshkit.client",
+                                    "io.meshkit.domain..",
+                                    "io.meshkit.probes",
+                                    "io.meshkit.dns",
+                                    "io.omnirelay.cli.input",
+                                    "io.omnirelay.cli.output",
+                                    "io.omnirelay.cli.platform",
+                                    "io.omnirelay.transport..",
+                                    "io.omnirelay.pki"))),
+            new Layer(
                     "io.omnirelay.cli",
                     contract()
-                            .or(resideInAnyPackage( "io.omnirelay.agent..",
+                            .or(resideInAnyPackage(
+                                    "io.omnirelay.agent..",
                                     "io.meshkit.client..",
                                     // Import and export share the kinds of records with the registry.
                                     "io.meshkit.domain..",
@@ -411,12 +426,20 @@ new Layer(
                 .check(CLASSES);
     }
 
+    /**
+     * The exceptions follow from released classes, which cannot move. In each case, one public package has both an entry
+     * point and the types that the code behind it uses.
+     */
     @Test
-    void meshCommands_haveNoCyclesBetweenTheirPackages() {
-        slices().matching("io.omnirelay.cli.(**)")
+    void packages_haveNoCycles() {
+        slices().matching("io.(**)")
                 .should()
                 .beFreeOfCycles()
-                .check(CLASSES.that(resideInAPackage("io.omnirelay.cli.mesh..")));
+                .ignoreDependency(
+                        resideInAPackage("io.meshkit.client.internal.."), resideInAPackage("io.meshkit.client"))
+                .ignoreDependency(
+                        belongToAnyOf(OmniRelayServer.class, FirstConnection.class), DescribedPredicate.alwaysTrue())
+                .check(CLASSES);
     }
 
     /** The public package of the SDK is released, and cannot be split. */

@@ -100,7 +100,9 @@ class JepsenIT {
                 OMNIRELAY.tryRun("jepsen", "run", "--nemesis=partition:leadr", "--out=" + directory.resolve("run"));
 
         assertThat(refused.exitCode()).isEqualTo(2);
-        assertThat(refused.output()).contains("unknown nemesis 'partition:leadr'").contains("partition:leader");
+        assertThat(refused.output())
+                .contains("unknown nemesis 'partition:leadr'")
+                .contains("partition:leader");
         assertThat(directory.resolve("run")).doesNotExist();
     }
 }

@@ -10,8 +10,6 @@ import io.meshkit.client.TransportMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * an optional client.yaml file. A missing or invalid property causes a {@link MeshKitSettingException}.
  */
 final class ClientFactory {
-    
 
     private ClientFactory() {}
 
@@ -49,8 +46,6 @@ final class ClientFactory {
             throw SettingErrors.invalidClientSetting(e);
         }
     }
-
-    
 
     private static ClientContext load(@Nullable Path file) {
         if (file == null || file.toString().isEmpty()) {

@@ -147,7 +147,8 @@ final class ImportedDocument {
                         getName() + "#" + sections.size(), ((MapPropertySource) parsed).getSource(), true));
             }
             if (sections.size() > SECTIONS_MAX) {
-                throw new IllegalArgumentException("it has more than " + SECTIONS_MAX + " documents separated by ---. Split it into several config documents.");
+                throw new IllegalArgumentException("it has more than " + SECTIONS_MAX
+                        + " documents separated by ---. Split it into several config documents.");
             }
             // Rejects ${...} placeholders that are nested too deeply or expand too far.
             PlaceholderLimits.check(sections);

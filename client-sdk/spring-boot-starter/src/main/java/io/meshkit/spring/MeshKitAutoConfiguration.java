@@ -2,7 +2,6 @@ package io.meshkit.spring;
 
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.spring.internal.switches.MeshKitEnabled;
-import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;

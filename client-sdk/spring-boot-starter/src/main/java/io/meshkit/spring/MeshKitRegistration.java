@@ -180,7 +180,8 @@ public final class MeshKitRegistration implements SmartLifecycle {
             reportFailing = false;
         } catch (RuntimeException | LinkageError e) {
             if (running && !reportFailing) {
-                LOG.warn("Failed to report the application's down status to the registry; will retry: {}", e.toString());
+                LOG.warn(
+                        "Failed to report the application's down status to the registry; will retry: {}", e.toString());
             }
             reportFailing = running;
         } finally {

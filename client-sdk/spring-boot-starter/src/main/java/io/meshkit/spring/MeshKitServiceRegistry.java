@@ -45,7 +45,8 @@ final class MeshKitServiceRegistry implements ServiceRegistry<Registration> {
             return;
         }
         Peer peer = toPeer(instance);
-        MeshKitRegistration newRegistration = new MeshKitRegistration(client, () -> peer, ttl, MeshKitRegistration.NO_SHUTDOWN_DELAY);
+        MeshKitRegistration newRegistration =
+                new MeshKitRegistration(client, () -> peer, ttl, MeshKitRegistration.NO_SHUTDOWN_DELAY);
         stop(otherRegistrations.put(peer.getId(), newRegistration));
         newRegistration.start();
     }

@@ -49,13 +49,17 @@ final class PeerDescription {
         this.role = StringUtils.hasText(settings.role())
                 ? settings.role()
                 : environment.getProperty("spring.application.name", "");
-        if (role.isBlank()) { throw SettingErrors.missingRole(); }
+        if (role.isBlank()) {
+            throw SettingErrors.missingRole();
+        }
         String id = settings.id();
-        if (id != null && !ID.matcher(id).matches()) { throw SettingErrors.invalidPeerId(id); }
-        if (settings.ttl().compareTo(TTL_MIN) < 0 || settings.ttl().compareTo(TTL_MAX) > 0) { throw SettingErrors.ttlOutOfRange(settings.ttl()); }
+        if (id != null && !ID.matcher(id).matches()) {
+            throw SettingErrors.invalidPeerId(id);
+        }
+        if (settings.ttl().compareTo(TTL_MIN) < 0 || settings.ttl().compareTo(TTL_MAX) > 0) {
+            throw SettingErrors.ttlOutOfRange(settings.ttl());
+        }
     }
-
-    
 
     /** Builds the record from the current state. The web server's port is known only once it listens. */
     Peer buildPeer() {
@@ -90,7 +94,9 @@ final class PeerDescription {
             return Optional.of(configured);
         }
         if (port == null) {
-            if (configured != null && !configured.isBlank()) { throw SettingErrors.addressWithoutPort(configured); }
+            if (configured != null && !configured.isBlank()) {
+                throw SettingErrors.addressWithoutPort(configured);
+            }
             return Optional.empty();
         }
         return Optional.of(hostAndPort(StringUtils.hasText(configured) ? configured : localAddress(), port));

@@ -92,8 +92,9 @@ final class PlaceholderLimits {
 
     private static void require(boolean condition, String key, String problem) {
         if (!condition) {
-            throw new IllegalArgumentException("the placeholders " + problem + " at the key "
-                    + key.substring(0, Math.min(key.length(), 128)) + ". Replace some placeholders with literal values.");
+            throw new IllegalArgumentException(
+                    "the placeholders " + problem + " at the key " + key.substring(0, Math.min(key.length(), 128))
+                            + ". Replace some placeholders with literal values.");
         }
     }
 }

@@ -201,8 +201,9 @@ class ConfigImportTest {
                         yaml(placeholders.toString()), "the placeholders expand",
                         yaml("a: " + "${b:".repeat(5_000) + "}".repeat(5_000)), "the placeholders are nested",
                         yaml("a: 1\n---\n".repeat(2_000)), "more than 1000 documents",
-                        text("orders", ConfigFormat.CONFIG_FORMAT_PROPERTIES, list), "the full keys")
-                .forEach((document, problem) -> assertThatThrownBy(ImportedDocument.fromRegistry(document, true)::sections)
+                        text("orders", ConfigFormat.CONFIG_FORMAT_PROPERTIES, list), "the key paths")
+                .forEach((document, problem) -> assertThatThrownBy(
+                                ImportedDocument.fromRegistry(document, true)::sections)
                         .hasMessageContaining("Config document orders cannot be read")
                         .hasMessageContaining(problem));
 

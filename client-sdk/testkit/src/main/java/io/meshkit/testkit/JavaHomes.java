@@ -60,7 +60,11 @@ final class JavaHomes {
         }
         Path newest = newest(listInstalled(Path.of(System.getProperty("user.home"))));
         if (newest == null) {
-            throw new IOException("the server needs Java " + VERSION_MIN + " or newer, but none was found (the tests can keep running on Java " + System.getProperty("java.version") + "). Install one, for example from https://adoptium.net, or specify its path: -D" + PROPERTY + "=/path/to/jdk-" + VERSION_MIN);
+            throw new IOException("the server needs Java " + VERSION_MIN
+                    + " or newer, but none was found (the tests can keep running on Java "
+                    + System.getProperty("java.version")
+                    + "). Install one, for example from https://adoptium.net, or specify its path: -D" + PROPERTY
+                    + "=/path/to/jdk-" + VERSION_MIN);
         }
         return newest;
     }

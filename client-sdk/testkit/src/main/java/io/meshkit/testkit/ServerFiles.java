@@ -46,8 +46,8 @@ record ServerFiles(Path directory) {
             return unpackIfNeeded(cache);
         } catch (FileSystemException e) {
             throw new IOException(
-                    "failed to unpack the server into " + cache + ": " + e + ". Specify another directory: -D" + PROPERTY
-                            + "=DIRECTORY",
+                    "failed to unpack the server into " + cache + ": " + e + ". Specify another directory: -D"
+                            + PROPERTY + "=DIRECTORY",
                     e);
         }
     }
@@ -118,7 +118,7 @@ record ServerFiles(Path directory) {
         InputStream stream = ServerFiles.class.getResourceAsStream(name);
         if (stream == null) {
             throw new IOException("the bundled server is missing from the class path, because only the testkit's jar"
-                        + " contains it. In a source checkout, run: mvn package");
+                    + " contains it. In a source checkout, run: mvn package");
         }
         return stream;
     }

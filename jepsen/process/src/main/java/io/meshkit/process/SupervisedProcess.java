@@ -161,7 +161,8 @@ public abstract class SupervisedProcess {
     private void recordExit() {
         if (process != null && !process.isAlive()) {
             if (!exitExpected) {
-                unexpectedExits.add(id + " exited unexpectedly with exit code " + process.exitCode() + ": " + lastLines(1));
+                unexpectedExits.add(
+                        id + " exited unexpectedly with exit code " + process.exitCode() + ": " + lastLines(1));
             }
             process = null;
         }

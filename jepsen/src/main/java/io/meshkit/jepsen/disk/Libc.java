@@ -121,8 +121,6 @@ final class Libc {
     }
 
     private static IOException toIoException(Throwable e) {
-        return e instanceof IOException ioException
-                ? ioException
-                : new IOException("a system call failed: " + e, e);
+        return e instanceof IOException ioException ? ioException : new IOException("a system call failed: " + e, e);
     }
 }

@@ -118,8 +118,8 @@ record CompositeNemesis(List<Nemesis> nemeses) implements Nemesis {
     /** Sets every counter to 0 because some fault had no effect, and keeps its real value in its name. */
     private static SequencedMap<String, Long> withZeroCounts(SequencedMap<String, Long> partialEvidence) {
         SequencedMap<String, Long> zeroedEvidence = new LinkedHashMap<>();
-        partialEvidence.forEach(
-                (counter, count) -> zeroedEvidence.put(counter + " (" + count + ", but not every fault took effect)", 0L));
+        partialEvidence.forEach((counter, count) ->
+                zeroedEvidence.put(counter + " (" + count + ", but not every fault took effect)", 0L));
         return zeroedEvidence;
     }
 }

@@ -85,7 +85,8 @@ final class PlanNemesis implements Nemesis {
             }
             Thread.sleep(POLL_INTERVAL_MS);
         }
-        return Evidence.injection("none", () -> Evidence.noEffect("no plan reached one of the untested states: " + untestedStates));
+        return Evidence.injection(
+                "none", () -> Evidence.noEffect("no plan reached one of the untested states: " + untestedStates));
     }
 
     /** Returns an untested state that some current plan is in, or null if there is none. */

@@ -143,9 +143,9 @@ final class UpgradeNemesis implements Nemesis {
             allSwitched &= switchVersion(cluster, member, true);
         }
         if (!allSwitched || !isRolloutComplete()) {
-            return Evidence.noEffect(
-                    (allSwitched ? "" : "a member could not be upgraded; ") + "under load there were only "
-                            + versionSwitches + " version changes, " + downgrades + " of them downgrades; raise --time-limit");
+            return Evidence.noEffect((allSwitched ? "" : "a member could not be upgraded; ")
+                    + "under load there were only " + versionSwitches + " version changes, " + downgrades
+                    + " of them downgrades; raise --time-limit");
         }
         SequencedMap<String, Long> evidence = new LinkedHashMap<>();
         // A "move" is one node's switch of version, and "back" means a downgrade.

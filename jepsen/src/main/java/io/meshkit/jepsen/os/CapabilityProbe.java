@@ -47,7 +47,8 @@ public final class CapabilityProbe {
     /** Runs the probe. Must be called inside the sandbox. */
     public static Capabilities detect() throws IOException {
         String faketimeLibrary = Libraries.findFaketime().map(Object::toString).orElse("");
-        Commands.Outcome outcome = Commands.tryRun(List.of("sh", "-c", SCRIPT, "probe", faketimeLibrary), Commands.NO_INPUT);
+        Commands.Outcome outcome =
+                Commands.tryRun(List.of("sh", "-c", SCRIPT, "probe", faketimeLibrary), Commands.NO_INPUT);
         return parse(outcome.output());
     }
 

@@ -1,8 +1,8 @@
 package io.meshkit.jepsen.run;
 
 import com.google.gson.JsonObject;
-import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.fleet.WorkerFleet;

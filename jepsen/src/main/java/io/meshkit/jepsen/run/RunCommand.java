@@ -1,7 +1,7 @@
 package io.meshkit.jepsen.run;
 
-import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Verdict;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.client.Transports;
 import io.meshkit.jepsen.cluster.Distribution;
 import io.meshkit.jepsen.nemesis.Nemeses;
@@ -207,8 +207,8 @@ public final class RunCommand implements Callable<Integer> {
         for (String workload : selectedWorkloads) {
             if (!runnableWorkloads().contains(workload)
                     && !Set.of(MirrorRun.WORKLOAD, Workloads.CLIENT).contains(workload)) {
-                throw usageError(
-                        "unknown workload '" + workload + "'; expected one of " + String.join(", ", Checkers.workloads()));
+                throw usageError("unknown workload '" + workload + "'; expected one of "
+                        + String.join(", ", Checkers.workloads()));
             }
         }
         if (Set.copyOf(selectedWorkloads).size() != selectedWorkloads.size()) {
@@ -225,9 +225,8 @@ public final class RunCommand implements Callable<Integer> {
                         || selectedWorkloads.contains(MirrorRun.WORKLOAD)
                         || Collections.min(stepsMs) < 1
                         || stepsMs.stream().mapToLong(ms -> ms + quietMs).sum() > timeLimit * 1_000L)) {
-            throw usageError(
-                    "--steps needs a positive time for each --nemesis, within --time-limit, and cannot be"
-                        + " used with --workload mirror");
+            throw usageError("--steps needs a positive time for each --nemesis, within --time-limit, and cannot be"
+                    + " used with --workload mirror");
         }
         if (!(applicationRate >= 0)) {
             throw usageError("--applications must not be negative");

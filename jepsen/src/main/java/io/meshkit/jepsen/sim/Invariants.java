@@ -129,7 +129,8 @@ final class Invariants {
             }
             AuditEntry storedEntry = Journal.get(node.state.view(), revision);
             if (storedEntry == null || !storedEntry.equals(audit)) {
-                throw new BrokenInvariant("the journal's entry for revision " + revision + " is missing or differs from the applied change");
+                throw new BrokenInvariant("the journal's entry for revision " + revision
+                        + " is missing or differs from the applied change");
             }
             chain = audit.getHash().toByteArray();
             Request request = new Request(audit.getActor(), audit.getRequestId());

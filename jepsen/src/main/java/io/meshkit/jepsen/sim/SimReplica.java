@@ -143,8 +143,8 @@ final class SimReplica implements EntryLog, Leadership.Source, PeerRpc {
     public CompletableFuture<List<CommandOutcome>> append(LogEntry entry) {
         CompletableFuture<List<CommandOutcome>> outcomes = new CompletableFuture<>();
         if (!node.isLeader()) {
-            outcomes.completeExceptionally(
-                    new AppendException(AppendException.Reason.NOT_LEADER, NOT_APPENDED, new IOException("not leading")));
+            outcomes.completeExceptionally(new AppendException(
+                    AppendException.Reason.NOT_LEADER, NOT_APPENDED, new IOException("not leading")));
             return outcomes;
         }
         long index = node.append(new SimEntry(node.term(), entry));

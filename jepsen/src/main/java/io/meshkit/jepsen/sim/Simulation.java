@@ -1,8 +1,8 @@
 package io.meshkit.jepsen.sim;
 
-import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.Verdict;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.v1.Command;
 import java.util.ArrayList;

@@ -54,7 +54,8 @@ public final class Workloads {
         }
         Function<WorkloadParameters, Workload> factory = BY_NAME.get(name);
         if (factory == null) {
-            throw new IllegalArgumentException("unknown workload '" + name + "'; expected one of " + String.join(", ", names()));
+            throw new IllegalArgumentException(
+                    "unknown workload '" + name + "'; expected one of " + String.join(", ", names()));
         }
         return factory.apply(parameters);
     }
@@ -69,7 +70,8 @@ public final class Workloads {
             return create(names.get(0), parameters);
         }
         if (names.isEmpty() || Set.copyOf(names).size() != names.size()) {
-            throw new IllegalArgumentException("the list of workloads contains a duplicate: " + String.join(", ", names));
+            throw new IllegalArgumentException(
+                    "the list of workloads contains a duplicate: " + String.join(", ", names));
         }
         return new MixedWorkload(names.stream()
                 .map(name -> create(

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Verdict;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.history.History;
 import java.io.IOException;
 import java.nio.file.Files;

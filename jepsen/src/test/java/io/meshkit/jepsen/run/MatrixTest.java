@@ -94,7 +94,8 @@ class MatrixTest {
         assertThat(Matrix.read("register", "pause", run).text())
                 .isEqualTo("unknown (90 of 100 ok): pause had no observable effect");
         assertThat(Matrix.read("register", "power", run).text()).isEqualTo("skipped: no root");
-        assertThat(Matrix.read("register", "loss", run).text()).isEqualTo("unknown (90 of 100 ok): loss had no observable effect");
+        assertThat(Matrix.read("register", "loss", run).text())
+                .isEqualTo("unknown (90 of 100 ok): loss had no observable effect");
     }
 
     @Test

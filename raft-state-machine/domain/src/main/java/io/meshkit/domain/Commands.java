@@ -97,7 +97,8 @@ public final class Commands {
         return requiredLevel <= currentLevel
                 ? Optional.empty()
                 : Optional.of(Errors.precondition(
-                        "this " + Requests.rpcName(operation(command)) + " request requires feature level " + requiredLevel + ", but the quorum is at level " + currentLevel,
+                        "this " + Requests.rpcName(operation(command)) + " request requires feature level "
+                                + requiredLevel + ", but the quorum is at level " + currentLevel,
                         "Upgrade every member, then run: omnirelay quorum upgrade finalize"));
     }
 

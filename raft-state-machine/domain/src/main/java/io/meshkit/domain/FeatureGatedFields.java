@@ -1,11 +1,11 @@
 package io.meshkit.domain;
-import io.meshkit.domain.kernel.FeatureLevel;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.options.Annotations;
 import io.meshkit.options.LaterValues;
 import io.meshkit.v1.Command;

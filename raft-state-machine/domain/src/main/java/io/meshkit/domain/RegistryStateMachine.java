@@ -230,7 +230,8 @@ public final class RegistryStateMachine {
     private static void requireNotYetApplied(StoreView view, LogPosition position) {
         Optional<LogPosition> lastApplied = StateMeta.position(view);
         if (lastApplied.isPresent() && lastApplied.get().index() >= position.index()) {
-            throw new IllegalStateException("log entry " + position + " would be applied twice: the last applied entry is " + lastApplied.get());
+            throw new IllegalStateException("log entry " + position
+                    + " would be applied twice: the last applied entry is " + lastApplied.get());
         }
     }
 }

@@ -239,8 +239,16 @@ class ApprovalTest {
         String id = ask(ALICE, Make.drain("a"));
 
         refused(caller("reader"), approve(id), ErrorCode.FORBIDDEN, "may not use ApproveMutation");
-        refused(caller("dave"), approve(id), ErrorCode.FORBIDDEN, "requires permission to perform the requested mutation");
-        refused(caller("dave"), reject(id), ErrorCode.FORBIDDEN, "requires permission to perform the requested mutation");
+        refused(
+                caller("dave"),
+                approve(id),
+                ErrorCode.FORBIDDEN,
+                "requires permission to perform the requested mutation");
+        refused(
+                caller("dave"),
+                reject(id),
+                ErrorCode.FORBIDDEN,
+                "requires permission to perform the requested mutation");
 
         DeleteActionPolicyRequest delete =
                 DeleteActionPolicyRequest.newBuilder().setId("two").build();

@@ -51,8 +51,18 @@ class LeadershipHandlersTest {
                 Refusal.of("resign: another lease", Make.resign("x", "a", 9), LEASE_EXPIRED, "has lease 1", LED),
                 Refusal.of("delete: led", Make.deleteLeadership("x"), PRECONDITION_FAILED, "a is its leader", LED),
                 Refusal.of("fence: no scope", fenced("x", 2), STALE_FENCING_TOKEN, "does not exist"),
-                Refusal.of("fence: older", fenced("x", 1), STALE_FENCING_TOKEN, "token 1 is not valid for election x, whose current token is 2", LED),
-                Refusal.of("fence: never handed out", fenced("x", 3), STALE_FENCING_TOKEN, "token 3 is not valid for election x, whose current token is 2", LED),
+                Refusal.of(
+                        "fence: older",
+                        fenced("x", 1),
+                        STALE_FENCING_TOKEN,
+                        "token 1 is not valid for election x, whose current token is 2",
+                        LED),
+                Refusal.of(
+                        "fence: never handed out",
+                        fenced("x", 3),
+                        STALE_FENCING_TOKEN,
+                        "token 3 is not valid for election x, whose current token is 2",
+                        LED),
                 Refusal.of("fence: vacant", fenced("x", 2), LEASE_EXPIRED, "no longer the leader", LED, VACATED),
                 Refusal.of("fence: no token", fenced("x", 0), INVALID_REQUEST, "fencingToken", LED));
     }

@@ -239,7 +239,8 @@ public final class Mesh {
         BackfillRequest step =
                 BackfillRequest.newBuilder().setBackfillId("b-" + ++requests).build();
         accepted(registry.apply(system(step.toBuilder().setBegin(record).build())));
-        BackfillDiff diff = new BackfillDiff(RecordKinds.CATALOG, record.getScope(), records(source).iterator());
+        BackfillDiff diff = new BackfillDiff(
+                RecordKinds.CATALOG, record.getScope(), records(source).iterator());
         for (var part = diff.next(registry.store); !part.isEmpty(); part = diff.next(registry.store)) {
             accepted(registry.apply(system(step.toBuilder().addAllRecords(part).build())));
         }

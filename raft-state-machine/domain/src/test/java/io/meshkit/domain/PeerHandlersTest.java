@@ -176,7 +176,8 @@ class PeerHandlersTest {
                         P,
                         Make.shard("ns", "s", "p"),
                         Make.drain("p")),
-                Refusal.of("resume: cordoned", Make.resume("p"), PRECONDITION_FAILED, "Uncordon it", P, Make.cordon("p")),
+                Refusal.of(
+                        "resume: cordoned", Make.resume("p"), PRECONDITION_FAILED, "Uncordon it", P, Make.cordon("p")),
                 Refusal.of(
                         "deregister: owns shards",
                         Make.deregister("p"),

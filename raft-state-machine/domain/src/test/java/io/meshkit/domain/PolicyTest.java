@@ -94,7 +94,9 @@ class PolicyTest {
     void withoutAReason_isRefusedAndSaysHowToGiveOne() {
         given(Make.register("a"), put(policy("DrainPeer").setRequireReason(true)));
 
-        refused(Make.drain("a"), "policy p requires a reason | Specify a reason with --reason, options.reason or the header x-meshkit-reason");
+        refused(
+                Make.drain("a"),
+                "policy p requires a reason | Specify a reason with --reason, options.reason or the header x-meshkit-reason");
         refused(Registry.with(Make.drain("a"), options -> options.setReason("  ")), "options.reason");
         accepted(Make.cordon("a"));
         accepted(reasoned(Make.drain("a")));

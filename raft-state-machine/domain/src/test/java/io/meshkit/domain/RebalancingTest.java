@@ -406,7 +406,10 @@ class RebalancingTest {
                 policyRequest(RebalancePolicy.newBuilder().setPeerSelector("tier=a")),
                 ErrorCode.INVALID_REQUEST,
                 "Set owners to PEERS");
-        refused(policyRequest(RebalancePolicy.newBuilder().addPeerRoles("a")), ErrorCode.INVALID_REQUEST, "peerRoles is set");
+        refused(
+                policyRequest(RebalancePolicy.newBuilder().addPeerRoles("a")),
+                ErrorCode.INVALID_REQUEST,
+                "peerRoles is set");
     }
 
     @Test

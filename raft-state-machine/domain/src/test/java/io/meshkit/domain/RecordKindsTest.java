@@ -1,9 +1,9 @@
 package io.meshkit.domain;
-import io.meshkit.domain.catalog.RecordKinds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordMeta;

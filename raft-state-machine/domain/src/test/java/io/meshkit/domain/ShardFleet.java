@@ -2,11 +2,11 @@ package io.meshkit.domain;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
-import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.rebalance.DepartingPeers;
 import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.ClaimShardsRequest;

@@ -79,7 +79,13 @@ class ShardHandlersTest {
                         NOT_FOUND,
                         "shard ns/s"),
                 Refusal.of("assign: missing", Make.assign("ns", "s", ""), NOT_FOUND, "shard ns/s does not exist"),
-                Refusal.of("assign: unknown owner", Make.assign("ns", "s", "x"), PRECONDITION_FAILED, "Register the peer", P, S),
+                Refusal.of(
+                        "assign: unknown owner",
+                        Make.assign("ns", "s", "x"),
+                        PRECONDITION_FAILED,
+                        "Register the peer",
+                        P,
+                        S),
                 Refusal.of(
                         "assign: draining owner",
                         Make.assign("ns", "s", "q"),

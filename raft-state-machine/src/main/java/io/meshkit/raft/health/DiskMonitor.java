@@ -1,7 +1,7 @@
 package io.meshkit.raft.health;
+
 import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskStatus;
-
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
 import io.meshkit.raft.ReplicaConfig;
@@ -164,7 +164,8 @@ public final class DiskMonitor implements AutoCloseable {
         // Each sample is how long a thread has been blocked, in ms. Its argument is a counter that shows progress.
         long syncMs = Math.max(probe.sample(), logWriter.sample(raft.flushedIndex()));
         // RocksDB also does CPU work in native code, so its time counts towards stalls but not sync latency.
-        long storeMs = Math.max(applier.sample(appliedIndex.getAsLong()), flusher.sample(NO_PROGRESS_COUNTER) - FLUSH_ALLOWANCE_MS);
+        long storeMs = Math.max(
+                applier.sample(appliedIndex.getAsLong()), flusher.sample(NO_PROGRESS_COUNTER) - FLUSH_ALLOWANCE_MS);
         long blockedMs = Math.max(Math.max(syncMs, storeMs), readers.sample());
         policy.tick(raft, blockedMs, Math.max(syncMs, probe.lastMs()), lateMs)
                 .ifPresent(action -> threadFactory
@@ -181,9 +182,16 @@ public final class DiskMonitor implements AutoCloseable {
     private static void logChange(DiskReport ownReport) {
         switch (ownReport.state()) {
             case HEALTHY -> LOG.info("The disk of {} has recovered", ownReport.path());
-            case SLOW -> LOG.warn("The disk of {} is slow: a sync takes {} ms. Check the disk and its other users", ownReport.path(), ownReport.delayMs());
+            case SLOW ->
+                LOG.warn(
+                        "The disk of {} is slow: a sync takes {} ms. Check the disk and its other users",
+                        ownReport.path(),
+                        ownReport.delayMs());
             case STALLED ->
-                LOG.error("The disk of {} has not responded for {} ms; this node cannot write until it does", ownReport.path(), ownReport.delayMs());
+                LOG.error(
+                        "The disk of {} has not responded for {} ms; this node cannot write until it does",
+                        ownReport.path(),
+                        ownReport.delayMs());
         }
     }
 

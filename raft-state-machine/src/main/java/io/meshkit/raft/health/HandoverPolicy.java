@@ -1,10 +1,10 @@
 package io.meshkit.raft.health;
-import io.meshkit.raft.DiskReport;
-import io.meshkit.raft.DiskStatus;
 
+import io.meshkit.raft.DiskReport;
+import io.meshkit.raft.DiskReport.State;
+import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.FollowerProgress;
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.DiskReport.State;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.meshkit.raft.identity;
 
-import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;

@@ -253,8 +253,8 @@ public final class DataDirectory implements AutoCloseable {
             // The path of the log identifies the cluster too.
             return Optional.empty();
         }
-        Identity identity = Identity.read(directory)
-                .orElseThrow(() -> DirectoryErrors.sourceWithoutIdentity(directory));
+        Identity identity =
+                Identity.read(directory).orElseThrow(() -> DirectoryErrors.sourceWithoutIdentity(directory));
         if (!identity.clusterId().equals(clusterId)) {
             throw DirectoryErrors.sourceOfAnotherCluster(directory, identity, clusterId);
         }

@@ -82,7 +82,11 @@ final class KnownIncarnations {
             if (startHistory.removalIndex() == recordedStart.removalIndex()
                     && !startHistory.containsStart(recordedStart.startNumber(), recordedStart.id())) {
                 // The directory lacks the recorded start: it has fewer starts, or a different one under that number.
-                return Optional.of("the node has been started " + recordedStart.startNumber() + " times, but its data directory records " + (startHistory.count() < recordedStart.startNumber() ? "only " + startHistory.count() + " of those starts" : "different starts"));
+                return Optional.of("the node has been started " + recordedStart.startNumber()
+                        + " times, but its data directory records "
+                        + (startHistory.count() < recordedStart.startNumber()
+                                ? "only " + startHistory.count() + " of those starts"
+                                : "different starts"));
             }
         }
         if (startHistory.count() > 0) {

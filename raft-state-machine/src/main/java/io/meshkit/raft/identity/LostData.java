@@ -1,8 +1,8 @@
 package io.meshkit.raft.identity;
+
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
-
 import io.meshkit.raft.log.HighWaterMark;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.raft.log.LogVerifier;

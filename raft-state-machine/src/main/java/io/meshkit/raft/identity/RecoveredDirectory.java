@@ -118,7 +118,7 @@ public final class RecoveredDirectory {
             DurableFiles.syncTree(leftoversDirectory);
             LOG.warn(
                     "The recovered files were unpacked over a former member's data directory. Its"
-                        + " remaining {} files"
+                            + " remaining {} files"
                             + " were moved to {}, which you can delete",
                     leftovers.size(),
                     leftoversDirectory);

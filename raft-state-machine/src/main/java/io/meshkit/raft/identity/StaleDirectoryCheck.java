@@ -1,7 +1,5 @@
 package io.meshkit.raft.identity;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.ApplyProgress;
@@ -94,13 +92,15 @@ public final class StaleDirectoryCheck {
             } else if (announcedHistory.count() == 0) {
                 // An empty start history means that the member has no usable data directory.
                 if (membersWithoutData.add(member)) {
-                    LOG.warn("Member {} is running, but has lost its data; it cannot vote until it has rejoined", member);
+                    LOG.warn(
+                            "Member {} is running, but has lost its data; it cannot vote until it has rejoined",
+                            member);
                     membersWithoutData.describeLostMajority(membership).ifPresent(LOG::error);
                 }
             } else if (reportedStaleMembers.add(member)) {
                 LOG.error(
                         "Member {} was started on an old copy of its data directory: {}. If a majority of the"
-                        + " members runs on old copies, all writes since the copies were taken are lost",
+                                + " members runs on old copies, all writes since the copies were taken are lost",
                         member,
                         objection.get());
             }
@@ -198,9 +198,8 @@ public final class StaleDirectoryCheck {
         }
         return gate.isOpen()
                 ? Optional.empty()
-                : Optional.of(
-                        "it has no vote yet: too few other members respond on their node-to-node ports; start"
+                : Optional.of("it has no vote yet: too few other members respond on their node-to-node ports; start"
                         + " them, or"
-                                + " check the network between them");
+                        + " check the network between them");
     }
 }

@@ -1,16 +1,16 @@
 package io.meshkit.raft.identity;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import io.meshkit.raft.Incarnations;
 
+import io.meshkit.raft.Incarnations;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Reads and writes the checksummed files {@code starts} and {@code known-starts}, which record the process starts of
@@ -53,10 +53,10 @@ public final class StartsFile {
 
     /** Writes the history durably, as one line: the removal index, the count and the ids in hex. */
     public static void writeHistory(Path directory, Incarnations history) throws IOException {
-        String hexIds = history.ids().stream().map(id -> " " + Long.toHexString(id)).collect(Collectors.joining());
+        String hexIds =
+                history.ids().stream().map(id -> " " + Long.toHexString(id)).collect(Collectors.joining());
         write(directory.resolve(HISTORY_FILE), List.of(history.removalIndex() + " " + history.count() + hexIds));
     }
-
 
     /**
      * Returns the file's lines.

@@ -211,7 +211,7 @@ public final class LogFiles {
             } else if (lastIndex < nextFileFirstIndex && nextFileFirstIndex <= appliedPosition.index() + 1) {
                 LOG.warn(
                         "Removing the Raft log below index {}: it has a gap there. No data is lost, because"
-                        + " the store has applied the log up to {}",
+                                + " the store has applied the log up to {}",
                         nextFileFirstIndex,
                         appliedPosition);
                 remove(files.subList(0, i + 1));
@@ -312,8 +312,7 @@ public final class LogFiles {
 
     private void removeAll(String reason) throws IOException {
         LOG.warn(
-                "Removing the Raft log in {}: {}, and the store has applied entries up to {}. No data"
-                        + " is lost",
+                "Removing the Raft log in {}: {}, and the store has applied entries up to {}. No data" + " is lost",
                 directory,
                 reason,
                 appliedPosition);

@@ -1,4 +1,5 @@
 package io.meshkit.raft.pacing;
+
 import java.util.Arrays;
 
 /** Combines the delays to single followers into the delays that a commit faces. Not thread-safe. */

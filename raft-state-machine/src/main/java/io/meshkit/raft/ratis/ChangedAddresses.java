@@ -31,7 +31,8 @@ public final class ChangedAddresses {
     }
 
     static void logDifferences(List<Member> configured, List<Member> stored) {
-        describe(configured, stored).forEach(difference -> LOG.warn("Ignoring a changed address in the setting {}", difference));
+        describe(configured, stored)
+                .forEach(difference -> LOG.warn("Ignoring a changed address in the setting {}", difference));
     }
 
     /** Returns one message per differing member. Members in only one list were added or removed, and are ignored. */
@@ -45,7 +46,7 @@ public final class ChangedAddresses {
                             difference -> differences.add(
                                     "members: " + member.id().value() + difference
                                             + ", and the stored address is used. Restore that address in server.yaml. To move one"
-                        + " member, replace"
+                                            + " member, replace"
                                             + " it with a new one; to move the whole quorum, run omnirelay quorum recover --host"));
         }
         return differences;

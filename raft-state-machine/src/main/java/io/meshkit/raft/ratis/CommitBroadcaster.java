@@ -1,13 +1,11 @@
 package io.meshkit.raft.ratis;
-import io.meshkit.raft.pacing.MajorityDelays;
 
 import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.FollowerProgress;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.link.FollowerLink;
+import io.meshkit.raft.pacing.MajorityDelays;
 import io.meshkit.raft.pacing.NetworkDelays;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -81,7 +81,7 @@ final class ConfigurationRow {
         if (fileConfigIndex < storeConfigIndex || fileConfigIndex > applied.index() || contentDiffers) {
             LOG.info(
                     "Restoring the membership of log index {} from the store; the Raft configuration file"
-                        + " was at index {}",
+                            + " was at index {}",
                     storeConfigIndex,
                     fileConfigIndex);
             DurableFiles.replace(directory.resolve(FILE), row);

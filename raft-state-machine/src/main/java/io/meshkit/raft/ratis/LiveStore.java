@@ -104,7 +104,8 @@ final class LiveStore implements AutoCloseable {
                 generation.store.verify(bytes -> {
                     bytesRead.accept(bytes);
                     if (generation != currentGeneration) {
-                        throw new StorageException("the store was replaced by a snapshot from another member; try again");
+                        throw new StorageException(
+                                "the store was replaced by a snapshot from another member; try again");
                     }
                 });
                 return;

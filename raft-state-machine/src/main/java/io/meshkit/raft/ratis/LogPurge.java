@@ -34,8 +34,11 @@ record LogPurge(RaftLog log, Path directory, SnapshotPolicy policy) {
         try {
             return LogSize.lastIndexBefore(directory, policy.logBytesKept());
         } catch (IOException e) {
-            LOG.warn("Failed to measure the Raft log in {}; this purge ignores raft.log-bytes-kept and"
-                        + " only counts entries", directory, e);
+            LOG.warn(
+                    "Failed to measure the Raft log in {}; this purge ignores raft.log-bytes-kept and"
+                            + " only counts entries",
+                    directory,
+                    e);
             return -1;
         }
     }

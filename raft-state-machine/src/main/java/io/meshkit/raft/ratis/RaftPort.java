@@ -197,7 +197,8 @@ final class RaftPort {
             if (rejectionReason.isPresent()) {
                 replies.refuse(rejectionReason.get());
             } else if (message instanceof RequestVoteRequestProto && !voteGate.awaitOpen(VOTE_WAIT_MS)) {
-                replies.refuse("this member cannot vote until a majority has confirmed that its data directory is current");
+                replies.refuse(
+                        "this member cannot vote until a majority has confirmed that its data directory is current");
             } else if (message instanceof RequestVoteRequestProto vote && isFromUnhealthyCandidate(vote)) {
                 replies.refuse("vote refused: the candidate has reported a disk or network problem");
             } else if (message instanceof StartLeaderElectionRequestProto

@@ -1,6 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
@@ -90,7 +89,12 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
     /** Takes a snapshot if there are new entries, and completes when the apply thread has done so. */
     CompletableFuture<Void> createSnapshot() {
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
-                clientId, self(), groupId(), callIds.incrementAndGet(), SNAPSHOT_TIMEOUT.toMillis(), SNAPSHOT_NEW_ENTRIES_MIN);
+                clientId,
+                self(),
+                groupId(),
+                callIds.incrementAndGet(),
+                SNAPSHOT_TIMEOUT.toMillis(),
+                SNAPSHOT_NEW_ENTRIES_MIN);
         long startNanos = System.nanoTime();
         return invokeAsync(() -> server.snapshotManagementAsync(request))
                 .handle((reply, failure) -> Optional.ofNullable(failureCause(reply, failure)))
@@ -103,8 +107,7 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
                             && System.nanoTime() - startNanos < SNAPSHOT_TIMEOUT.toNanos() / 2;
                     return isEarlierTimer
                             ? createSnapshot()
-                            : CompletableFuture.failedFuture(
-                                    RatisErrors.snapshotFailed(cause.get()));
+                            : CompletableFuture.failedFuture(RatisErrors.snapshotFailed(cause.get()));
                 });
     }
 

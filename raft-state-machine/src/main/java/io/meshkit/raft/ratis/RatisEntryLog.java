@@ -115,7 +115,10 @@ final class RatisEntryLog implements EntryLog {
         } else if (!message.outcomes().isDone()) {
             // Ratis reports success only after the entry was applied, which completes its outcomes. So this case is a
             // bug.
-            failProposal(message, new IllegalStateException("the Raft library reported success for an entry that was not applied: " + message));
+            failProposal(
+                    message,
+                    new IllegalStateException(
+                            "the Raft library reported success for an entry that was not applied: " + message));
         }
     }
 

@@ -1,12 +1,13 @@
 package io.meshkit.raft.ratis;
-import java.nio.file.Path;
-import io.meshkit.raft.NodeId;
-import io.meshkit.api.RegistryException;
-import io.meshkit.raft.ReplicaErrors;
-import io.meshkit.raft.ReplicaConfig;
-import io.meshkit.v1.ErrorDetail;
+
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.ReplicaErrors;
 import io.meshkit.raft.StartupException;
+import io.meshkit.v1.ErrorDetail;
+import java.nio.file.Path;
 
 /** The errors of starting a Raft member, and of administrative operations on it. */
 final class RatisErrors {
@@ -19,16 +20,23 @@ final class RatisErrors {
     }
 
     static StartupException portUnavailable(ReplicaConfig config, Exception cause) {
-        return new StartupException("the Raft port " + config.selfMember().port() + " on " + config.bindHost() + " cannot be bound: " + cause.getMessage(), "Stop the process that uses the port, or correct listen.host and listen.raft-port.", cause);
+        return new StartupException(
+                "the Raft port " + config.selfMember().port() + " on " + config.bindHost() + " cannot be bound: "
+                        + cause.getMessage(),
+                "Stop the process that uses the port, or correct listen.host and listen.raft-port.",
+                cause);
     }
 
     static StartupException tlsFileUnreadable(Path file) {
-        return new StartupException("the Raft TLS file " + file + " cannot be read", "Check the file's permissions, and the paths in tls.raft.certificate, tls.raft.key"
+        return new StartupException(
+                "the Raft TLS file " + file + " cannot be read",
+                "Check the file's permissions, and the paths in tls.raft.certificate, tls.raft.key"
                         + " and tls.raft.ca.");
     }
 
     static StartupException startFailed(Throwable cause) {
-        return new StartupException("failed to start Raft: " + cause.getMessage(), "See the node's log for details.", cause);
+        return new StartupException(
+                "failed to start Raft: " + cause.getMessage(), "See the node's log for details.", cause);
     }
 
     // --- The source of a disaster recovery ---
@@ -48,22 +56,41 @@ final class RatisErrors {
     }
 
     static RegistryException notAVoter(NodeId target) {
-        return RegistryException.of(ErrorCode.NOT_FOUND, target + " is not a voting member", "Specify a voter. To list the members, run: omnirelay quorum members list");
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                target + " is not a voting member",
+                "Specify a voter. To list the members, run: omnirelay quorum members list");
     }
 
     static RegistryException transferFailed(NodeId target, Throwable cause) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "leadership could not be transferred to " + target + ": " + cause.getMessage(), "To check that the member is reachable and up to date, run: omnirelay quorum status", cause);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "leadership could not be transferred to " + target + ": " + cause.getMessage(),
+                "To check that the member is reachable and up to date, run: omnirelay quorum status",
+                cause);
     }
 
     static RegistryException membershipChangeInProgress(Throwable cause) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "another membership change is in progress", "Retry when it has finished.", cause);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "another membership change is in progress",
+                "Retry when it has finished.",
+                cause);
     }
 
     static RegistryException newMemberTimedOut(Throwable cause) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "the new member did not respond, or did not catch up with the leader in time", "Check that it is running and that the leader can reach its Raft port, then retry.", cause);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the new member did not respond, or did not catch up with the leader in time",
+                "Check that it is running and that the leader can reach its Raft port, then retry.",
+                cause);
     }
 
     static RegistryException membershipChangeRejected(Throwable cause) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "Raft rejected the membership change: " + cause.getMessage(), "Check the members and their logs, then retry.", cause);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "Raft rejected the membership change: " + cause.getMessage(),
+                "Check the members and their logs, then retry.",
+                cause);
     }
 }

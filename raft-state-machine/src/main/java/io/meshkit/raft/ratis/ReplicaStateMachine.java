@@ -262,8 +262,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
         LogEntry entry = failedEntries.parse(
                 store, position.index(), logEntry.getLogData().asReadOnlyByteBuffer());
         if (entry.getFormat() != RegistryStateMachine.LOG_FORMAT) {
-            throw new IllegalStateException("the entry has format " + entry.getFormat() + ", but this version supports format "
-                    + RegistryStateMachine.LOG_FORMAT + "; upgrade this node to a newer version");
+            throw new IllegalStateException(
+                    "the entry has format " + entry.getFormat() + ", but this version supports format "
+                            + RegistryStateMachine.LOG_FORMAT + "; upgrade this node to a newer version");
         }
         List<CommandOutcome> outcomes;
         try {
@@ -352,8 +353,10 @@ final class ReplicaStateMachine extends BaseStateMachine {
                         return termIndex(fetched.position());
                     } catch (IOException | RuntimeException e) {
                         CorruptionException.findIn(e).ifPresent(dependencies.fatalHandler()::corrupted);
-                        LOG.warn("This node is too far behind and could not fetch a checkpoint (snapshot) from another"
-                        + " member; will retry", e);
+                        LOG.warn(
+                                "This node is too far behind and could not fetch a checkpoint (snapshot) from another"
+                                        + " member; will retry",
+                                e);
                         throw new CompletionException(e);
                     }
                 },
@@ -397,7 +400,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
         if (position.index() < progress.applied().index()) {
             // Readers may already have seen the applied state, so it must not go back. Ratis stops appends during an
             // install, so this is not expected.
-            throw new IllegalStateException("a snapshot at " + position + " is older than the applied position " + progress.applied());
+            throw new IllegalStateException(
+                    "a snapshot at " + position + " is older than the applied position " + progress.applied());
         }
         OrderedStore newStore = installer.open(fetched.directory());
         dataDirectory.recordFeatureLevel(dependencies.state().featureLevel(newStore));
@@ -422,14 +426,19 @@ final class ReplicaStateMachine extends BaseStateMachine {
             // data directory is not a stale copy, and its vote must be durable.
             if (!voteGate.awaitOpen(VOTE_GATE_WAIT_MS)) {
                 // Ratis offers no way to give up the leadership here.
-                dependencies.fatalHandler().restart("it was elected leader before a majority had confirmed that its data directory is current");
-                throw new IllegalStateException("cannot become the leader: no majority has confirmed that this member's data"
-                        + " directory is current");
+                dependencies
+                        .fatalHandler()
+                        .restart(
+                                "it was elected leader before a majority had confirmed that its data directory is current");
+                throw new IllegalStateException(
+                        "cannot become the leader: no majority has confirmed that this member's data"
+                                + " directory is current");
             }
             try {
                 termVoteGuard.ensureDurable();
             } catch (IOException e) {
-                throw new IllegalStateException("cannot become the leader: failed to sync this member's vote to disk", e);
+                throw new IllegalStateException(
+                        "cannot become the leader: failed to sync this member's vote to disk", e);
             }
         }
         leaderSignal.observe(Optional.of(new NodeId(leader.toString())));

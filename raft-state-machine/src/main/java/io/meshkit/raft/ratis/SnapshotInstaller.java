@@ -80,7 +80,10 @@ final class SnapshotInstaller {
                 try {
                     position = download(source, downloadDirectory, applied, leaderFirstIndex);
                 } catch (IOException e) {
-                    LOG.warn("Failed to download a usable snapshot from {}, and discarded the download: {}", source, e.toString());
+                    LOG.warn(
+                            "Failed to download a usable snapshot from {}, and discarded the download: {}",
+                            source,
+                            e.toString());
                     DurableFiles.deleteTree(downloadDirectory);
                     if (damagedCheckpointSources.size() > 1) {
                         throw new CorruptionException(
@@ -137,8 +140,8 @@ final class SnapshotInstaller {
         peers.fetchCheckpoint(source, downloadDirectory);
         LogPosition position = verify(source, downloadDirectory);
         if (position.index() < leaderFirstIndex - 1 || position.index() <= applied.index()) {
-            throw new IOException("the snapshot from " + source + " is too old: it is at " + position + ", but log index "
-                    + Math.max(leaderFirstIndex - 1, applied.index() + 1) + " or later is needed");
+            throw new IOException("the snapshot from " + source + " is too old: it is at " + position
+                    + ", but log index " + Math.max(leaderFirstIndex - 1, applied.index() + 1) + " or later is needed");
         }
         // Sync again, because opening the store for verification has written new files.
         DurableFiles.syncTree(downloadDirectory);

@@ -127,9 +127,7 @@ public final class ReadBarrier {
             expiredReads = reads.removeIf(read -> read.deadlineNanos() - nowNanos <= 0);
             rounds = List.copyOf(runningRounds);
         }
-        fail(
-                expiredReads,
-                ReplicaErrors.deadlineDuringRead());
+        fail(expiredReads, ReplicaErrors.deadlineDuringRead());
         for (Round round : rounds) {
             long elapsedNanos = nowNanos - round.batch.startNanos();
             if (elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(roundTimeoutMs)) {
@@ -327,8 +325,7 @@ public final class ReadBarrier {
                         end(source.notLeaderError());
                     }
                 }
-                case NEWER_TERM ->
-                    end(ReplicaErrors.newerTermSeen());
+                case NEWER_TERM -> end(ReplicaErrors.newerTermSeen());
                 case UNREACHABLE -> end(ReplicaErrors.majorityUnreachable());
             }
         }

@@ -1,6 +1,7 @@
 package io.meshkit.raft.writes;
-import static io.meshkit.v1.ErrorDetail.Applied.APPLIED_UNKNOWN;
+
 import static io.meshkit.v1.ErrorDetail.Applied.APPLIED_NO;
+import static io.meshkit.v1.ErrorDetail.Applied.APPLIED_UNKNOWN;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.RegistryStateMachine;
@@ -90,12 +91,10 @@ public final class Proposer {
                 new Proposal(command, sizeBytes, Deadlines.after(nanoTime, timeoutMs), new CompletableFuture<>());
         synchronized (this) {
             if (closed) {
-                return CompletableFuture.failedFuture(
-                        ReplicaErrors.shuttingDown(log.leader()));
+                return CompletableFuture.failedFuture(ReplicaErrors.shuttingDown(log.leader()));
             }
             if (!queue.offer(proposal, Deadlines.after(nanoTime, lingerMs))) {
-                return CompletableFuture.failedFuture(
-                        ReplicaErrors.queueFull(queue.size()));
+                return CompletableFuture.failedFuture(ReplicaErrors.queueFull(queue.size()));
             }
         }
         packWaiting();
@@ -225,9 +224,7 @@ public final class Proposer {
         if (failure != null) {
             fail(proposals, toError(failure));
         } else if (outcomes == null || outcomes.size() != proposals.size()) {
-            fail(
-                    proposals,
-                    ReplicaErrors.outcomesMissing(proposals.size()));
+            fail(proposals, ReplicaErrors.outcomesMissing(proposals.size()));
         } else {
             for (int i = 0; i < proposals.size(); i++) {
                 proposals.get(i).outcome().complete(outcomes.get(i));

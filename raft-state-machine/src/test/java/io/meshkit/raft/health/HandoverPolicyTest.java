@@ -1,9 +1,9 @@
 package io.meshkit.raft.health;
-import io.meshkit.raft.DiskReport;
 
 import static io.meshkit.raft.health.SimulatedQuorum.HANGS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskReport.State;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,6 @@
 package io.meshkit.raft.health;
-import io.meshkit.raft.DiskReport;
 
+import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.FollowerProgress;
 import io.meshkit.raft.NodeId;
 import java.util.ArrayList;

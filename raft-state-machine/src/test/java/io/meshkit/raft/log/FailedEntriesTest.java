@@ -1,16 +1,15 @@
 package io.meshkit.raft.log;
-import io.meshkit.storage.OrderedStore;
-import io.meshkit.domain.LogPosition;
-import io.meshkit.storage.memory.MemoryStore;
-import io.meshkit.v1.TransactRequest;
-import io.meshkit.domain.RegistryStateMachine;
-import io.meshkit.v1.CordonPeerRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.Commands;
-
+import io.meshkit.domain.LogPosition;
+import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.LogEntry;
+import io.meshkit.v1.TransactRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -69,9 +68,12 @@ class FailedEntriesTest {
         FailedEntries entries = FailedEntries.open(directory);
 
         try (OrderedStore store = MemoryStore.create(RegistryStateMachine.TABLES)) {
-assertThat(entries.parse(store, 70, bytes())).isEqualTo(ENTRY);
-LogEntry skipped = entries.parse(store, 7, bytes());
-assertThat(new RegistryStateMachine().apply(store, skipped, new LogPosition(1, 7)).outcomes()).isEmpty();
+            assertThat(entries.parse(store, 70, bytes())).isEqualTo(ENTRY);
+            LogEntry skipped = entries.parse(store, 7, bytes());
+            assertThat(new RegistryStateMachine()
+                            .apply(store, skipped, new LogPosition(1, 7))
+                            .outcomes())
+                    .isEmpty();
         }
     }
 }

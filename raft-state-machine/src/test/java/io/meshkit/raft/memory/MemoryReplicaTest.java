@@ -10,7 +10,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.StateReset;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;

@@ -1,6 +1,8 @@
 package io.meshkit.raft.pacing;
-import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 
 class MajorityDelaysTest {
     private static final boolean VOTER = true;

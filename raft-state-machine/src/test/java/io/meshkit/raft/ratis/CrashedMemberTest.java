@@ -3,7 +3,6 @@ package io.meshkit.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meshkit.raft.identity.LostData;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
@@ -11,6 +10,7 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestState;
+import io.meshkit.raft.identity.LostData;
 import io.meshkit.raft.log.HighWaterMark;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.raft.log.TestLog;

@@ -1,11 +1,9 @@
 package io.meshkit.raft.ratis;
-import io.meshkit.raft.identity.StartsFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.raft.Incarnations;
-import io.meshkit.raft.identity.LostData;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
@@ -13,6 +11,8 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.TestConfigs;
+import io.meshkit.raft.identity.LostData;
+import io.meshkit.raft.identity.StartsFile;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.testing.Await;
 import java.io.IOException;

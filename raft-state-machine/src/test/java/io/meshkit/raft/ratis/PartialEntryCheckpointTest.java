@@ -1,15 +1,12 @@
 package io.meshkit.raft.ratis;
-import com.google.protobuf.Value;
-import com.google.protobuf.Struct;
-import io.meshkit.v1.PutConfigRequest;
-import io.meshkit.v1.PatchConfigRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
 import io.meshkit.domain.Commands;
-
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
@@ -18,6 +15,8 @@ import io.meshkit.storage.StorageException;
 import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.LogEntry;
+import io.meshkit.v1.PatchConfigRequest;
+import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -41,9 +40,15 @@ class PartialEntryCheckpointTest {
     void writeTheFirstPartOfAnEntry() {
         add(RaiseFeatureLevelRequest.newBuilder().setLevel(3).build());
         Value text = Value.newBuilder().setStringValue("x".repeat(500_000)).build();
-add(PutConfigRequest.newBuilder().setName("a").setDocument(Struct.newBuilder().putFields("v", text)).build());
+        add(PutConfigRequest.newBuilder()
+                .setName("a")
+                .setDocument(Struct.newBuilder().putFields("v", text))
+                .build());
         for (int i = 0; i < 30; i++) {
-            add(PatchConfigRequest.newBuilder().setName("a").putSetLabels("n", "v" + i).build());
+            add(PatchConfigRequest.newBuilder()
+                    .setName("a")
+                    .putSetLabels("n", "v" + i)
+                    .build());
         }
         store.write(machine.apply(store, entry.build(), POSITION).batch());
     }

@@ -94,7 +94,8 @@ public final class DnsListener implements AutoCloseable {
                     protected void initChannel(Channel channel) {
                         channel.pipeline()
                                 .addLast(
-                                        new LengthFieldBasedFrameDecoder(QUERY_BYTES_MAX, 0, LENGTH_PREFIX_BYTES, 0, LENGTH_PREFIX_BYTES),
+                                        new LengthFieldBasedFrameDecoder(
+                                                QUERY_BYTES_MAX, 0, LENGTH_PREFIX_BYTES, 0, LENGTH_PREFIX_BYTES),
                                         new ReadTimeoutHandler(IDLE_SECONDS),
                                         new LengthFieldPrepender(LENGTH_PREFIX_BYTES),
                                         new TcpHandler());

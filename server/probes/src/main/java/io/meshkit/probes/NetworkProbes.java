@@ -35,7 +35,7 @@ final class NetworkProbes {
                 int status = client.send(request, HttpResponse.BodyHandlers.discarding())
                         .statusCode();
                 // Released agents recognize a busy service by this text, so it must not change.
-return Probe.Outcome.of(status == expected, "status " + status);
+                return Probe.Outcome.of(status == expected, "status " + status);
             } finally {
                 client.shutdownNow();
             }

@@ -1,4 +1,5 @@
 package io.meshkit.probes;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 

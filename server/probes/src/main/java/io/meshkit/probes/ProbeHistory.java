@@ -29,7 +29,8 @@ final class ProbeHistory {
                 outcome.ok() && spec.hasLatencyMax() && Durations.compare(run.getLatency(), spec.getLatencyMax()) > 0;
         boolean ok = outcome.ok() && !tooSlow;
         String message = tooSlow
-                ? "took " + Durations.toMillis(run.getLatency()) + " ms, more than " + Durations.toMillis(spec.getLatencyMax()) + " ms (latencyMax)"
+                ? "took " + Durations.toMillis(run.getLatency()) + " ms, more than "
+                        + Durations.toMillis(spec.getLatencyMax()) + " ms (latencyMax)"
                 : outcome.message();
         streak = ok == last.getOk() ? streak + 1 : 1;
         boolean wasFailing = last.getState() == ProbeState.PROBE_STATE_FAILING;

@@ -2,7 +2,6 @@ package io.meshkit.probes;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ProbeSpec;
 import java.util.LinkedHashMap;
@@ -74,7 +73,9 @@ public final class ProbeKinds {
                 .setInterval(userSpec.hasInterval() ? userSpec.getInterval() : Durations.fromSeconds(30))
                 .setTimeout(userSpec.hasTimeout() ? userSpec.getTimeout() : Durations.fromSeconds(10))
                 .build();
-        require(NAME_PATTERN.matcher(spec.getName()).matches(), "its name must be 1 to 128 letters, digits, dots, underscores or hyphens");
+        require(
+                NAME_PATTERN.matcher(spec.getName()).matches(),
+                "its name must be 1 to 128 letters, digits, dots, underscores or hyphens");
         require(isBetweenMinAndOneDay(spec.getInterval(), 100), "interval must be 100ms to 1d");
         require(isBetweenMinAndOneDay(spec.getTimeout(), 1), "timeout must be 1ms to 1d");
         require(

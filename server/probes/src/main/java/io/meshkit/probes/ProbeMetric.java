@@ -22,7 +22,9 @@ public record ProbeMetric(String name, String help, Function<ProbeResult, Number
                     result -> Durations.toNanos(result.getLatency()) / 1e9),
             new ProbeMetric("meshkit_probe_runs_total", "Total number of runs of the probe.", ProbeResult::getRuns),
             new ProbeMetric(
-                    "meshkit_probe_failures_total", "Total number of failed runs of the probe.", ProbeResult::getFailedRuns));
+                    "meshkit_probe_failures_total",
+                    "Total number of failed runs of the probe.",
+                    ProbeResult::getFailedRuns));
 
     public boolean isCounter() {
         return name.endsWith("_total");

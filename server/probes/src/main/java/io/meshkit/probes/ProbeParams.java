@@ -47,7 +47,8 @@ public final class ProbeParams {
     void rejectUnknownKeys() {
         for (String key : spec.getParamsMap().keySet()) {
             if (!keysRead.contains(key)) {
-                throw new IllegalArgumentException("params." + key + " is unknown; this kind of probe accepts " + keysRead);
+                throw new IllegalArgumentException(
+                        "params." + key + " is unknown; this kind of probe accepts " + keysRead);
             }
         }
     }

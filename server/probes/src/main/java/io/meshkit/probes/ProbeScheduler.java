@@ -2,7 +2,6 @@ package io.meshkit.probes;
 
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ProbeResult;
 import java.time.InstantSource;
@@ -198,7 +197,8 @@ public final class ProbeScheduler implements AutoCloseable {
             if (overdueRun != null) {
                 String output = definition.probe().outputSoFar();
                 long timeoutMs = Durations.toMillis(definition.spec().getTimeout());
-                overdueRun.complete(Probe.Outcome.failure("no result within " + timeoutMs + " ms" + (output.isEmpty() ? "" : ": " + output)));
+                overdueRun.complete(Probe.Outcome.failure(
+                        "no result within " + timeoutMs + " ms" + (output.isEmpty() ? "" : ": " + output)));
                 overdueRun.task.cancel(true);
                 graceEndNanos = now + INTERRUPT_GRACE_NANOS;
             } else if (busy.get() && now - graceEndNanos < 0) {

@@ -102,7 +102,8 @@ class ProbeSchedulerTest {
         scheduler.tick();
 
         assertThat(first.join().getMessage()).isEqualTo("no result within 10000 ms");
-        assertThat(scheduler.run("own").join().getMessage()).isEqualTo("the previous run timed out and has not finished yet");
+        assertThat(scheduler.run("own").join().getMessage())
+                .isEqualTo("the previous run timed out and has not finished yet");
         never.cancel(true);
     }
 

@@ -1,13 +1,14 @@
 package io.meshkit.server.access;
-import java.util.List;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
+import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.server.config.ConfigException;
+import io.meshkit.v1.ErrorDetail;
 import java.io.IOException;
 import java.nio.file.Path;
-import io.meshkit.server.access.AuthenticationProvider.RefusedException;
-import io.meshkit.api.RegistryException;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.v1.ErrorDetail;
+import java.util.List;
 
 /** Creates the errors of authentication and authorization. None of them may quote a credential. */
 final class AccessErrors {
@@ -19,8 +20,7 @@ final class AccessErrors {
 
     static ErrorDetail severalCredentials() {
         return unauthenticated(
-                "the call has several authorization headers",
-                "Send only one, and check whether a proxy adds another.");
+                "the call has several authorization headers", "Send only one, and check whether a proxy adds another.");
     }
 
     static ErrorDetail noCredential() {
@@ -40,23 +40,17 @@ final class AccessErrors {
     }
 
     static RefusedException invalidBearerToken() {
-        return new RefusedException(
-                "the bearer token is not valid",
-                TOKEN_HINT);
+        return new RefusedException("the bearer token is not valid", TOKEN_HINT);
     }
 
     static RefusedException invalidJoinToken() {
-        return new RefusedException(
-                "the join token is not valid",
-                TOKEN_HINT);
+        return new RefusedException("the join token is not valid", TOKEN_HINT);
     }
 
     // Client certificates
 
     static RefusedException certificateNotCurrent(String problem) {
-        return new RefusedException(
-                problem,
-                "Renew the certificate, or correct the node's clock if it is wrong.");
+        return new RefusedException(problem, "Renew the certificate, or correct the node's clock if it is wrong.");
     }
 
     static RefusedException noSingleSpiffeId() {
@@ -90,25 +84,24 @@ final class AccessErrors {
 
     static ErrorDetail scopeTooNarrow(Scope listed, Scope required) {
         return forbidden(
-                "the x-mesh-scope header limits the call to " + Scopes.name(listed) + ", but it requires " + Scopes.name(required),
+                "the x-mesh-scope header limits the call to " + Scopes.name(listed) + ", but it requires "
+                        + Scopes.name(required),
                 "Add " + Scopes.name(required) + " to the header, or omit the header.");
     }
 
     static ErrorDetail accessLost(ErrorDetail refusal) {
-        return forbidden(
-                "the caller lost access during the call: " + refusal.getMessage(),
-                refusal.getHint());
+        return forbidden("the caller lost access during the call: " + refusal.getMessage(), refusal.getHint());
     }
 
     // Access file
 
     static ConfigException accessFileUnreadable(Path file, IOException cause) {
-        return new ConfigException(List.of(
-                "access.file: " + file + " cannot be read: " + cause.getMessage()));
+        return new ConfigException(List.of("access.file: " + file + " cannot be read: " + cause.getMessage()));
     }
 
     private static ErrorDetail unauthenticated(String message, String hint) {
-        return RegistryException.detail(ErrorCode.UNAUTHENTICATED, message, hint).build();
+        return RegistryException.detail(ErrorCode.UNAUTHENTICATED, message, hint)
+                .build();
     }
 
     private static ErrorDetail forbidden(String message, String hint) {

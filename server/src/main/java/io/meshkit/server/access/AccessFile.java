@@ -1,7 +1,7 @@
 package io.meshkit.server.access;
 
 import com.google.protobuf.ByteString;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.options.Scope;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.RawSetting;

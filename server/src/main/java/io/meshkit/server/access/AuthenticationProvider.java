@@ -1,6 +1,6 @@
 package io.meshkit.server.access;
 
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import java.util.Optional;
 
 /**
@@ -15,8 +15,6 @@ public interface AuthenticationProvider {
     final class RefusedException extends Exception {
         private static final long serialVersionUID = 1L;
         private final String hint;
-
-        
 
         /**
          * @param message the text shown to the caller, which must not contain the credential

@@ -1,10 +1,9 @@
 package io.meshkit.server.access;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.ErrorDetail;
@@ -83,27 +82,17 @@ public final class Authenticator {
         for (String name : scopeHeader.trim().split("[ ,;]+")) {
             Scope scope = Scopes.ofName(name.toLowerCase(Locale.ROOT)).orElse(Scope.SCOPE_UNSPECIFIED);
             if (!principal.holds(scope, nowMs)) {
-                throw forbidden(
-                        principal,
-                        rule,
-                        AccessErrors.scopeNotHeld(principal, nowMs));
+                throw forbidden(principal, rule, AccessErrors.scopeNotHeld(principal, nowMs));
             }
             widestScope = Scopes.wider(widestScope, scope);
         }
         if (!Scopes.includes(widestScope, rule.scope())) {
-            throw forbidden(
-                    principal,
-                    rule,
-                    AccessErrors.scopeTooNarrow(widestScope, rule.scope()));
+            throw forbidden(principal, rule, AccessErrors.scopeTooNarrow(widestScope, rule.scope()));
         }
     }
 
     private RegistryException forbidden(Principal principal, RpcRule rule, ErrorDetail error) {
-        return denials.deny(
-                error,
-                principal.name(),
-                principal.caller().credentialLabel(),
-                rule.rpcName());
+        return denials.deny(error, principal.name(), principal.caller().credentialLabel(), rule.rpcName());
     }
 
     /** Returns a handle with which an authorized, long-running call can repeat the check. */
@@ -137,17 +126,13 @@ public final class Authenticator {
 
     private Verdict evaluate(PresentedCredentials credentials, RpcRule rule) {
         if (credentials.isAmbiguous()) {
-            return unauthenticated(
-                    AccessErrors.severalCredentials(),
-                    "unknown caller");
+            return unauthenticated(AccessErrors.severalCredentials(), "unknown caller");
         }
         Caller caller;
         try {
             Optional<Caller> authenticatedCaller = authenticate(credentials);
             if (authenticatedCaller.isEmpty()) {
-                return unauthenticated(
-                        AccessErrors.noCredential(),
-                        "nobody");
+                return unauthenticated(AccessErrors.noCredential(), "nobody");
             }
             caller = authenticatedCaller.get();
         } catch (AuthenticationProvider.RefusedException e) {
@@ -155,9 +140,7 @@ public final class Authenticator {
         }
         // A client may not authenticate as the registry's internal identity or under a reserved name.
         if (caller.isSystem() || Caller.isReserved(caller.principal())) {
-            return unauthenticated(
-                    AccessErrors.reservedPrincipal(caller.principal()),
-                    caller.principal());
+            return unauthenticated(AccessErrors.reservedPrincipal(caller.principal()), caller.principal());
         }
         Grants grants = accessState.grants(caller);
         long nowMs = accessState.clock().millis();
@@ -181,10 +164,6 @@ public final class Authenticator {
     }
 
     private static Verdict unauthenticated(ErrorDetail error, String principalName) {
-        return new Verdict(
-                null,
-                error,
-                principalName,
-                "");
+        return new Verdict(null, error, principalName, "");
     }
 }

@@ -84,7 +84,10 @@ public final class DenialBuffer {
         if (overflow == null) {
             overflow = new Row(nowMs);
         }
-        overflow.add(nowMs, "", "further denied attempts, not listed individually because denials.rows-held-max was reached");
+        overflow.add(
+                nowMs,
+                "",
+                "further denied attempts, not listed individually because denials.rows-held-max was reached");
         return false;
     }
 

@@ -1,7 +1,6 @@
 package io.meshkit.server.access;
 
-import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.v1.Credential;
 import java.util.Optional;
 
@@ -29,10 +28,7 @@ public final class JoinTokenProvider implements AuthenticationProvider {
                         .isPresent())
                 .orElseThrow(AccessErrors::invalidJoinToken);
         return Optional.of(new Caller(
-                AccessResolver.JOIN_METHOD + "/" + id,
-                Credential.newBuilder()
-                        .setMethod(AccessResolver.JOIN_METHOD)
-                        .setId(id)
-                        .build()));
+                Caller.JOIN_METHOD + "/" + id,
+                Credential.newBuilder().setMethod(Caller.JOIN_METHOD).setId(id).build()));
     }
 }

@@ -1,8 +1,7 @@
 package io.meshkit.server.access;
 
 import com.google.common.collect.MapMaker;
-import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.v1.Credential;
 import io.omnirelay.pki.PeerIdentity;
 import java.security.cert.X509Certificate;
@@ -45,9 +44,7 @@ public final class MtlsProvider implements AuthenticationProvider {
         if (validityError.isPresent()) {
             throw AccessErrors.certificateNotCurrent(validityError.get());
         }
-        String id = certificate
-                .spiffeId()
-                .orElseThrow(AccessErrors::noSingleSpiffeId);
+        String id = certificate.spiffeId().orElseThrow(AccessErrors::noSingleSpiffeId);
         Caller caller =
                 callers.computeIfAbsent(certificate.certificate(), clientCertificate -> caller(id, clientCertificate));
         if (issuedCertificates == null) {
@@ -74,7 +71,7 @@ public final class MtlsProvider implements AuthenticationProvider {
         return new Caller(
                 id,
                 Credential.newBuilder()
-                        .setMethod(AccessResolver.MTLS_METHOD)
+                        .setMethod(Caller.MTLS_METHOD)
                         .setId(certificate.getSerialNumber().toString(16))
                         .addAllGroups(Spiffe.groups(id))
                         .setExpiresAtMs(certificate.getNotAfter().getTime())

@@ -2,7 +2,7 @@ package io.meshkit.server.access;
 
 import io.grpc.Context;
 import io.meshkit.domain.access.Grants;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.options.Scope;
 import java.util.List;
 

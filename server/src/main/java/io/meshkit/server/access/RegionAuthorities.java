@@ -3,9 +3,9 @@ package io.meshkit.server.access;
 import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 
 import com.google.common.collect.MapMaker;
-import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.raft.Replica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.SharedCredentials.Authority;
@@ -79,7 +79,10 @@ public final class RegionAuthorities implements AuthenticationProvider {
                 certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
                         .generateCertificate(storedCa.getCertificate().newInput()));
             } catch (CertificateException e) {
-                LOG.warn("Ignoring a workload CA of quorum {}, because its certificate cannot be parsed: {}", storedCa.getQuorumId(), e.getMessage());
+                LOG.warn(
+                        "Ignoring a workload CA of quorum {}, because its certificate cannot be parsed: {}",
+                        storedCa.getQuorumId(),
+                        e.getMessage());
             }
         }
         return certificates;

@@ -112,7 +112,10 @@ public final class RestoreFile {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.error("Failed to delete the access restore file {}: {}. Delete it, or it will be applied again", file, e.toString());
+            LOG.error(
+                    "Failed to delete the access restore file {}: {}. Delete it, or it will be applied again",
+                    file,
+                    e.toString());
         }
     }
 }

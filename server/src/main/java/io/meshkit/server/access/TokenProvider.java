@@ -1,7 +1,6 @@
 package io.meshkit.server.access;
 
-import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.v1.Credential;
 import java.util.Optional;
 
@@ -33,9 +32,6 @@ public final class TokenProvider implements AuthenticationProvider {
         uses.recordUse(id);
         return Optional.of(new Caller(
                 token.principal(),
-                Credential.newBuilder()
-                        .setMethod(AccessResolver.TOKEN_METHOD)
-                        .setId(id)
-                        .build()));
+                Credential.newBuilder().setMethod(Caller.TOKEN_METHOD).setId(id).build()));
     }
 }

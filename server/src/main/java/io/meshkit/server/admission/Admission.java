@@ -171,7 +171,9 @@ public final class Admission {
         long waitNanos = account.takeFromRate(currentLimits, nanos);
         if (waitNanos > 0) {
             long retryMs = 1 + TimeUnit.NANOSECONDS.toMillis(waitNanos);
-throw refusals.counted("rate", AdmissionErrors.rateExceeded(account.identity, currentLimits.identityOpsPerSecond(), retryMs));
+            throw refusals.counted(
+                    "rate",
+                    AdmissionErrors.rateExceeded(account.identity, currentLimits.identityOpsPerSecond(), retryMs));
         }
     }
 
@@ -181,7 +183,8 @@ throw refusals.counted("rate", AdmissionErrors.rateExceeded(account.identity, cu
             refusedWatches.inc();
         }
         long percent = 100 * account.held(resource) / Math.max(1, total(resource));
-        return refusals.counted(resource.label, AdmissionErrors.exhausted(resource, account.identity, Math.min(100, percent)));
+        return refusals.counted(
+                resource.label, AdmissionErrors.exhausted(resource, account.identity, Math.min(100, percent)));
     }
 
     /** Returns the amount that all identities together hold. */

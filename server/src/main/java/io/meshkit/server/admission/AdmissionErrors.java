@@ -1,4 +1,5 @@
 package io.meshkit.server.admission;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -14,31 +15,31 @@ final class AdmissionErrors {
     static RegistryException tooManyCalls(String identity, int callsMax) {
         return overloaded(
                 identity + " has reached its limit of " + callsMax + " calls in flight",
-                "Retry with fewer concurrent calls, or raise admission.identity-calls-max.", withJitter(Resource.CALLS.retryMs));
+                "Retry with fewer concurrent calls, or raise admission.identity-calls-max.",
+                withJitter(Resource.CALLS.retryMs));
     }
 
     static RegistryException rateExceeded(String identity, long callsPerSecond, long retryMs) {
         return overloaded(
                 identity + " has exceeded its limit of " + callsPerSecond + " calls per second",
-                "Retry at a lower rate, or raise admission.identity-ops-per-second.", retryMs);
+                "Retry at a lower rate, or raise admission.identity-ops-per-second.",
+                retryMs);
     }
 
     static RegistryException cpuSaturated(long retryMs) {
-        return overloaded(
-                "too many calls are waiting for the CPU of this node",
-                BACK_OFF_HINT, withJitter(retryMs));
+        return overloaded("too many calls are waiting for the CPU of this node", BACK_OFF_HINT, withJitter(retryMs));
     }
 
     static RegistryException queueTooLong(String callKind, long retryMs) {
-        return overloaded(
-                "too many " + callKind + " are waiting on this node",
-                BACK_OFF_HINT, withJitter(retryMs));
+        return overloaded("too many " + callKind + " are waiting on this node", BACK_OFF_HINT, withJitter(retryMs));
     }
 
     static RegistryException exhausted(Resource resource, String identity, long percent) {
         return overloaded(
-                "this node has reached its limit of " + resource.description + ", and " + identity + " holds " + percent + "% of that",
-                "Retry after the suggested delay. " + resource.hint, withJitter(resource.retryMs));
+                "this node has reached its limit of " + resource.description + ", and " + identity + " holds " + percent
+                        + "% of that",
+                "Retry after the suggested delay. " + resource.hint,
+                withJitter(resource.retryMs));
     }
 
     // Calls in progress
@@ -56,9 +57,10 @@ final class AdmissionErrors {
      */
     static RegistryException responseDropped(RegistryException overloaded) {
         return new RegistryException(RegistryException.detail(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "the response was dropped, because " + overloaded.detail().getMessage(),
-                "Retry with the same request id to get the outcome.")
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the response was dropped, because "
+                                + overloaded.detail().getMessage(),
+                        "Retry with the same request id to get the outcome.")
                 .setRetryDelay(overloaded.detail().getRetryDelay())
                 .build());
     }
@@ -78,7 +80,9 @@ final class AdmissionErrors {
     }
 
     private static RegistryException overloaded(String message, String hint, long retryMs) {
-        return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, hint).setRetryDelay(RegistryException.millis(retryMs)).build());
+        return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, hint)
+                .setRetryDelay(RegistryException.millis(retryMs))
+                .build());
     }
 
     /** Returns a random delay of up to twice the given one, so that callers do not retry together. */

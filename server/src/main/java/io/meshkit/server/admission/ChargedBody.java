@@ -1,7 +1,6 @@
 package io.meshkit.server.admission;
 
 import com.google.common.primitives.Bytes;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package io.meshkit.server.admission;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.budget.MeteredView;
 import io.meshkit.storage.StoreView;

@@ -1,9 +1,7 @@
 package io.meshkit.server.admission;
 
 import com.codahale.metrics.MetricRegistry;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Counts the calls that admission control rejects, by the limit that was hit. Thread-safe. */
 final class Refusals {

@@ -17,7 +17,10 @@ enum Resource {
             100),
     /** Bytes of responses that their clients have not received. */
     RESPONSES(
-            "unsent", "unsent responses", "Read the pending responses first, or raise admission.unsent-bytes-max.", 100),
+            "unsent",
+            "unsent responses",
+            "Read the pending responses first, or raise admission.unsent-bytes-max.",
+            100),
     /** The part of those bytes that belongs to large lists. */
     LIST_RESPONSES(
             "bytes",

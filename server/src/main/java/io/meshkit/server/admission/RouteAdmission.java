@@ -2,7 +2,7 @@ package io.meshkit.server.admission;
 
 import com.google.common.collect.Sets;
 import io.grpc.Context;
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.server.access.Authenticator;
 import io.meshkit.server.access.PresentedCredentials;
 import io.meshkit.server.access.Principal;

@@ -1,6 +1,6 @@
 package io.meshkit.server.admission;
 
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import org.jspecify.annotations.Nullable;
 
 /**

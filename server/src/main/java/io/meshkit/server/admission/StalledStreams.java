@@ -1,7 +1,5 @@
 package io.meshkit.server.admission;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

@@ -39,7 +39,8 @@ public final class TurnQueue {
      */
     private record RejectionPolicy(Refusals refusals, String name, long waitMaxMs, long retryMinMs, long retryMaxMs) {
         RegistryException refusal(long retryMs) {
-            return refusals.counted(name, AdmissionErrors.queueTooLong(name, Math.clamp(retryMs, retryMinMs, retryMaxMs)));
+            return refusals.counted(
+                    name, AdmissionErrors.queueTooLong(name, Math.clamp(retryMs, retryMinMs, retryMaxMs)));
         }
     }
 

@@ -46,7 +46,10 @@ public final class Authorities {
     private static final long SYNCHRONIZE_TIMEOUT_MS = 4 * RPC_TIMEOUT_MS;
 
     /** Whether a member fetches the CAs and keys that it lacks before it reports. */
-    enum ReportMode { CURRENT, SYNCHRONIZE_FIRST }
+    enum ReportMode {
+        CURRENT,
+        SYNCHRONIZE_FIRST
+    }
 
     private final ServerConfig config;
     private final Replica replica;
@@ -155,14 +158,16 @@ public final class Authorities {
                 .map(member -> requestReport(member, mode, timeoutMsMin))
                 .toList();
         return Stream.concat(
-                        Stream.of(report(mode == ReportMode.SYNCHRONIZE_FIRST)), pendingReports.stream().map(CompletableFuture::join))
+                        Stream.of(report(mode == ReportMode.SYNCHRONIZE_FIRST)),
+                        pendingReports.stream().map(CompletableFuture::join))
                 .sorted(Comparator.comparing(MemberAuthorities::getNode))
                 .toList();
     }
 
     /** Has another member fetch the CAs and keys that it lacks, and waits for it. A failure is ignored. */
     void synchronizeMember(NodeId member) {
-        var unused = requestReport(member, ReportMode.SYNCHRONIZE_FIRST, SYNCHRONIZE_TIMEOUT_MS).join();
+        var unused = requestReport(member, ReportMode.SYNCHRONIZE_FIRST, SYNCHRONIZE_TIMEOUT_MS)
+                .join();
     }
 
     private CompletableFuture<MemberAuthorities> requestReport(NodeId member, ReportMode mode, long timeoutMsMin) {
@@ -207,7 +212,9 @@ public final class Authorities {
         } catch (RegistryException e) {
             failures.add("the CAs cannot be recorded in the replicated state: " + e.getMessage());
         }
-        failures.stream().filter(failure -> !problems.contains(failure)).forEach(failure -> LOG.warn("Failed to synchronize the CAs; will retry: {}", failure));
+        failures.stream()
+                .filter(failure -> !problems.contains(failure))
+                .forEach(failure -> LOG.warn("Failed to synchronize the CAs; will retry: {}", failure));
         problems = List.copyOf(failures);
     }
 

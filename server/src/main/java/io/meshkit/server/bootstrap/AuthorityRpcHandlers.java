@@ -1,12 +1,8 @@
 package io.meshkit.server.bootstrap;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.leader.LeaderProposals;
@@ -81,8 +77,7 @@ public record AuthorityRpcHandlers(
                 case STEP_TRUST -> rotation.trust();
                 case STEP_ISSUE -> rotation.issue(request.getPrivateKey());
                 case STEP_RETIRE -> response.addAllWaitingFor(rotation.retire());
-                case STEP_UNSPECIFIED, UNRECOGNIZED ->
-                    throw BootstrapErrors.missingStep();
+                case STEP_UNSPECIFIED, UNRECOGNIZED -> throw BootstrapErrors.missingStep();
             }
         } catch (IOException e) {
             throw BootstrapErrors.caFilesNotUpdated(config.node(), e);

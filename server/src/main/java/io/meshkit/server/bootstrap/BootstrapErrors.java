@@ -1,14 +1,16 @@
 package io.meshkit.server.bootstrap;
+
+import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-import io.meshkit.raft.NodeId;
-import java.security.GeneralSecurityException;
-import java.util.List;
 import io.meshkit.domain.kernel.FeatureLevel;
-import java.io.IOException;
-import java.time.Instant;
+import io.meshkit.raft.NodeId;
 import io.meshkit.v1.MemberAuthorities;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** Creates the errors of joining, certificate renewal and CA rotation. */
@@ -21,11 +23,11 @@ final class BootstrapErrors {
 
     static RegistryException joinRateExceeded(long max, long waitMs) {
         return new RegistryException(RegistryException.detail(
-                ErrorCode.OVERLOADED,
-                "this node has reached its limit of " + max + " joins per second",
-                "Retry after the suggested delay, or raise bootstrap.joins-per-second.")
-                    .setRetryDelay(RegistryException.millis(waitMs))
-                    .build());
+                        ErrorCode.OVERLOADED,
+                        "this node has reached its limit of " + max + " joins per second",
+                        "Retry after the suggested delay, or raise bootstrap.joins-per-second.")
+                .setRetryDelay(RegistryException.millis(waitMs))
+                .build());
     }
 
     static RegistryException tokenFieldsSet() {
@@ -46,7 +48,8 @@ final class BootstrapErrors {
     static RegistryException certificateRequired(String principal) {
         return RegistryException.of(
                 ErrorCode.FORBIDDEN,
-                "renewal requires a client certificate, but " + principal + " authenticated with another kind of credential",
+                "renewal requires a client certificate, but " + principal
+                        + " authenticated with another kind of credential",
                 "Present the certificate to be renewed over mTLS.");
     }
 
@@ -73,11 +76,11 @@ final class BootstrapErrors {
 
     static RegistryException signingRequestTooLong(int length, int max) {
         return new RegistryException(RegistryException.detail(
-                ErrorCode.LIMIT_EXCEEDED,
-                "certificateRequest has " + length + " characters, but the limit is " + max,
-                "Remove optional content from the certificate request. Only its key is used.")
-                    .setField("certificateRequest")
-                    .build());
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "certificateRequest has " + length + " characters, but the limit is " + max,
+                        "Remove optional content from the certificate request. Only its key is used.")
+                .setField("certificateRequest")
+                .build());
     }
 
     static RegistryException invalidSigningRequest(GeneralSecurityException cause) {
@@ -98,12 +101,13 @@ final class BootstrapErrors {
 
     private static RegistryException invalidProof(String field, String credentialType) {
         return new RegistryException(RegistryException.detail(
-                ErrorCode.FORBIDDEN,
-                "the proof-of-possession signature is not valid for the requested key, this quorum and this " + credentialType,
-                "Use the certificate request's private key to sign the message described in"
-                        + " docs/reference/api.md#proof-of-possession")
-                    .setField(field)
-                    .build());
+                        ErrorCode.FORBIDDEN,
+                        "the proof-of-possession signature is not valid for the requested key, this quorum and this "
+                                + credentialType,
+                        "Use the certificate request's private key to sign the message described in"
+                                + " docs/reference/api.md#proof-of-possession")
+                .setField(field)
+                .build());
     }
 
     static RegistryException foreignTrustDomain(String trustDomain) {
@@ -117,11 +121,11 @@ final class BootstrapErrors {
 
     static RegistryException alreadyMember(String node) {
         return new RegistryException(RegistryException.detail(
-                ErrorCode.ALREADY_EXISTS,
-                node + " is already a member of the quorum",
-                "Give the new node an id that has never been used in this quorum.")
-                    .setField("member.node")
-                    .build());
+                        ErrorCode.ALREADY_EXISTS,
+                        node + " is already a member of the quorum",
+                        "Give the new node an id that has never been used in this quorum.")
+                .setField("member.node")
+                .build());
     }
 
     static RegistryException notMember(String node) {
@@ -132,10 +136,7 @@ final class BootstrapErrors {
     }
 
     static RegistryException noMemberCaKey() {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "no member has the key of the member CA",
-                "");
+        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "no member has the key of the member CA", "");
     }
 
     static RegistryException renewalFailed(RegistryException lastError) {
@@ -149,31 +150,41 @@ final class BootstrapErrors {
     // Issuing keys
 
     static RegistryException noIssuingKey(Issuer issuer) {
-        return cannotIssue(issuer, 
+        return cannotIssue(
+                issuer,
                 "this node has no " + issuer.keyName(),
-                "Retry on another node, or set " + issuer.settingPrefix() + ".certificate and " + issuer.settingPrefix() + ".key. " + CA_STATUS_HINT);
+                "Retry on another node, or set " + issuer.settingPrefix() + ".certificate and " + issuer.settingPrefix()
+                        + ".key. " + CA_STATUS_HINT);
     }
 
     static RegistryException issuingKeyRetired(Issuer issuer) {
-        return cannotIssue(issuer, 
+        return cannotIssue(
+                issuer,
                 "this node's " + issuer.keyName() + " belongs to a retired CA",
                 "Retry on another node. " + CA_STATUS_HINT);
     }
 
     static RegistryException issuingKeyExposed(Issuer issuer, String file) {
-        return cannotIssue(issuer, 
+        return cannotIssue(
+                issuer,
                 "this node cannot use its " + issuer.keyName() + ", because other users can access the key file",
                 "Run chmod 600 on the file " + file + ", or retry on another node.");
     }
 
     static RegistryException issuingKeyUnusable(Issuer issuer, Exception cause) {
-        return new RegistryException(cannotIssue(issuer, 
-                "this node failed to load its " + issuer.keyName(),
-                "Check the files of " + issuer.settingPrefix() + ".certificate and " + issuer.settingPrefix() + ".key, or retry on another node.").detail(), cause);
+        return new RegistryException(
+                cannotIssue(
+                                issuer,
+                                "this node failed to load its " + issuer.keyName(),
+                                "Check the files of " + issuer.settingPrefix() + ".certificate and "
+                                        + issuer.settingPrefix() + ".key, or retry on another node.")
+                        .detail(),
+                cause);
     }
 
     static RegistryException memberCaTrustedForClients(Issuer issuer) {
-        return cannotIssue(issuer, 
+        return cannotIssue(
+                issuer,
                 "this node cannot issue member certificates: tls.client.ca contains the member CA,"
                         + " so its key could be used to impersonate an administrator",
                 "Remove the certificate of bootstrap.member-issuer.certificate from tls.client.ca,"
@@ -181,7 +192,8 @@ final class BootstrapErrors {
     }
 
     static RegistryException memberCaNotTrustedByMembers(Issuer issuer) {
-        return cannotIssue(issuer, 
+        return cannotIssue(
+                issuer,
                 "this node cannot issue member certificates: tls.raft.ca lacks the member CA,"
                         + " so the members would reject them",
                 "Append bootstrap.member-issuer.certificate to the file of tls.raft.ca on every node,"
@@ -189,7 +201,8 @@ final class BootstrapErrors {
     }
 
     static RegistryException memberCaNotTrustedByClients(Issuer issuer) {
-        return cannotIssue(issuer, 
+        return cannotIssue(
+                issuer,
                 "this node cannot issue member certificates: bootstrap.server-trust lacks the member CA,"
                         + " so clients would reject them",
                 "Append bootstrap.member-issuer.certificate to the file of bootstrap.server-trust on"
@@ -199,7 +212,11 @@ final class BootstrapErrors {
     static RegistryException lastIssuer(NodeId leavingMember, List<CaKind> lostKeys, boolean isSharingEnabled) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "without " + leavingMember + ", no running member could issue or renew certificates: none has the key of the " + lostKeys.stream().map(kind -> kind.displayName).collect(Collectors.joining(" or the ")) + (isSharingEnabled ? "" : "; members share keys once the upgrade is finalized") + ". See omnirelay quorum ca status, or repeat with --force",
+                "without " + leavingMember
+                        + ", no running member could issue or renew certificates: none has the key of the "
+                        + lostKeys.stream().map(kind -> kind.displayName).collect(Collectors.joining(" or the "))
+                        + (isSharingEnabled ? "" : "; members share keys once the upgrade is finalized")
+                        + ". See omnirelay quorum ca status, or repeat with --force",
                 "Give another member the key. If the key is lost, use --force, then replace the CA:"
                         + " omnirelay quorum ca rotate");
     }
@@ -214,7 +231,8 @@ final class BootstrapErrors {
     static RegistryException keyNotAccepted(String node, CaKind kind) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                node + " cannot store the key of the " + kind.displayName + ": key sharing is off on that node, or it does not trust that CA",
+                node + " cannot store the key of the " + kind.displayName
+                        + ": key sharing is off on that node, or it does not trust that CA",
                 CA_STATUS_HINT);
     }
 
@@ -238,10 +256,7 @@ final class BootstrapErrors {
     // Invalid rotation requests
 
     static RegistryException reasonTooLong(int bytes, int max) {
-        return invalid(
-                "reason",
-                "the reason has " + bytes + " bytes, but the limit is " + max,
-                "Shorten the reason.");
+        return invalid("reason", "the reason has " + bytes + " bytes, but the limit is " + max, "Shorten the reason.");
     }
 
     static RegistryException missingStep() {
@@ -253,9 +268,7 @@ final class BootstrapErrors {
 
     static RegistryException missingCaKind() {
         return invalid(
-                "kind",
-                "the kind of CA is missing or unknown",
-                "Specify the client, workload, member or Raft CA.");
+                "kind", "the kind of CA is missing or unknown", "Specify the client, workload, member or Raft CA.");
     }
 
     static RegistryException invalidCaCertificate() {
@@ -318,8 +331,10 @@ final class BootstrapErrors {
     }
 
     static RegistryException approvalsRequired(List<String> policies) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, 
-                "cannot rotate the CA: the policies " + policies + " require approvals for new credentials, and a new CA could bypass them",
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "cannot rotate the CA: the policies " + policies
+                        + " require approvals for new credentials, and a new CA could bypass them",
                 "Get approval to remove these policies, start the rotation, and then restore them.");
     }
 
@@ -348,12 +363,13 @@ final class BootstrapErrors {
     }
 
     private static RegistryException rotationBlocked(String message, String remedy) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, 
-                message,
-                remedy + ", then repeat the command. " + CA_STATUS_HINT);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED, message, remedy + ", then repeat the command. " + CA_STATUS_HINT);
     }
 
     private static RegistryException cannotIssue(Issuer issuer, String message, String hint) {
-        return new RegistryException(RegistryException.detail(ErrorCode.PRECONDITION_FAILED, message, hint).setField(issuer.settingPrefix()).build());
+        return new RegistryException(RegistryException.detail(ErrorCode.PRECONDITION_FAILED, message, hint)
+                .setField(issuer.settingPrefix())
+                .build());
     }
 }

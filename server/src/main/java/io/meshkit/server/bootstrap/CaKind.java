@@ -1,7 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityKind;

@@ -1,8 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.raft.NodeId;
@@ -163,7 +160,8 @@ final class CaRotation {
         requireHealthy(authorities.reports(Authorities.ReportMode.CURRENT, deadline.remainingMs() * 3 / 4).stream()
                 .filter(report -> !report.getError().isEmpty())
                 .toList());
-        List<MemberAuthorities> reports = authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST, deadline.remainingMs() * 3 / 4);
+        List<MemberAuthorities> reports =
+                authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST, deadline.remainingMs() * 3 / 4);
         requireHealthy(reports);
         if (reports.stream().flatMap(kind::casIn).anyMatch(ca -> ca.getGeneration() >= generation && !isNewCa(ca))) {
             throw BootstrapErrors.rotationSuperseded(kind);

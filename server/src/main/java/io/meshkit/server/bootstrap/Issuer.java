@@ -1,6 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.server.config.ServerConfig;
@@ -201,7 +200,11 @@ public final class Issuer {
                     PlatformFiles.isPosix(keyFile) ? Files.getPosixFilePermissions(keyFile) : Set.of();
             for (PosixFilePermission permission : mode) {
                 if (NON_OWNER_PERMISSIONS.contains(permission)) {
-                    throw BootstrapErrors.issuingKeyExposed(this, keyFile.equals(key) ? "of " + settingPrefix + ".key" : String.valueOf(keyFile.getFileName()));
+                    throw BootstrapErrors.issuingKeyExposed(
+                            this,
+                            keyFile.equals(key)
+                                    ? "of " + settingPrefix + ".key"
+                                    : String.valueOf(keyFile.getFileName()));
                 }
             }
             // Re-encode only the certificates, because the file may also contain the key and this text is sent to

@@ -1,7 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Message;
 import io.meshkit.server.access.JoinTokenText;
 import io.meshkit.server.access.TokenText;

@@ -1,13 +1,9 @@
 package io.meshkit.server.bootstrap;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
-import io.meshkit.api.RegistryException;
-import io.meshkit.domain.access.AccessResolver;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.access.Principal;
@@ -93,7 +89,7 @@ public final class Joins {
     }
 
     private PreprocessedRequest join(JoinRequest request, Principal principal) {
-        if (!principal.caller().credential().getMethod().equals(AccessResolver.JOIN_METHOD)) {
+        if (!principal.caller().credential().getMethod().equals(Caller.JOIN_METHOD)) {
             throw BootstrapErrors.joinTokenRequired(principal.name());
         }
         if (!request.getSerial().isEmpty()
@@ -127,7 +123,7 @@ public final class Joins {
     }
 
     private PreprocessedRequest renew(RenewCertificateRequest request, Principal principal) {
-        if (!principal.caller().credential().getMethod().equals(AccessResolver.MTLS_METHOD)) {
+        if (!principal.caller().credential().getMethod().equals(Caller.MTLS_METHOD)) {
             throw BootstrapErrors.certificateRequired(principal.name());
         }
         if (SpiffePaths.memberOf(quorumId, principal.name()).isPresent()) {
@@ -220,7 +216,9 @@ public final class Joins {
         SigningRequest signingRequest = parse(request.getCertificateRequest());
         byte[] message = PossessionProof.ofRenewal(
                 trustDomain, serial, HexFormat.of().formatHex(signingRequest.publicKeySha256()));
-        if (!signingRequest.signed(message, request.getSignature().toByteArray())) { throw BootstrapErrors.invalidRenewalProof(); }
+        if (!signingRequest.signed(message, request.getSignature().toByteArray())) {
+            throw BootstrapErrors.invalidRenewalProof();
+        }
         RenewCertificateRequest preparedRequest = request.toBuilder()
                 .setSerial(newSerial())
                 .setPublicKeySha256(ByteString.copyFrom(signingRequest.publicKeySha256()))

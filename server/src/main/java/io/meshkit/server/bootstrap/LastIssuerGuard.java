@@ -1,7 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.members.IssuerGuard;
 import io.meshkit.v1.MemberAuthorities;
@@ -22,10 +20,12 @@ public record LastIssuerGuard(Authorities authorities) implements IssuerGuard {
 
     @Override
     public void requireAnotherIssuer(NodeId leavingMember) {
-        if (keysLostWithout(leavingMember, authorities.reports(Authorities.ReportMode.CURRENT)).isEmpty()) {
+        if (keysLostWithout(leavingMember, authorities.reports(Authorities.ReportMode.CURRENT))
+                .isEmpty()) {
             return;
         }
-        List<CaKind> lostKeys = keysLostWithout(leavingMember, authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST));
+        List<CaKind> lostKeys =
+                keysLostWithout(leavingMember, authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST));
         if (!lostKeys.isEmpty()) {
             throw BootstrapErrors.lastIssuer(leavingMember, lostKeys, authorities.isEnabled());
         }

@@ -1,8 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.internal.v1.IssuingKey;

@@ -1,6 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.server.members.QuorumMembers;

@@ -3,7 +3,6 @@ package io.meshkit.server.bootstrap;
 import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 
 import com.google.protobuf.ByteString;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;

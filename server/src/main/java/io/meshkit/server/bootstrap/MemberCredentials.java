@@ -43,8 +43,8 @@ record MemberCredentials(String settingPrefix, Path certificate, Path key, Strin
     /** Returns the directory of both files. An atomic replacement requires that they share one. */
     Path directory() throws IOException {
         if (!isReplaceable()) {
-            throw new IOException(
-                    settingPrefix + ".certificate and " + settingPrefix + ".key must be in the same directory for automatic renewal");
+            throw new IOException(settingPrefix + ".certificate and " + settingPrefix
+                    + ".key must be in the same directory for automatic renewal");
         }
         return Objects.requireNonNull(certificate.getParent());
     }

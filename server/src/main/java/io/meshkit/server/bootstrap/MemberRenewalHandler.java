@@ -4,8 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
-import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
 import io.meshkit.server.rpc.leader.LeaderProposals;
@@ -55,7 +54,7 @@ public final class MemberRenewalHandler {
         Caller caller = new Caller(
                 PeerIdentity.of(memberCertificate).spiffeId().orElse(node.value()),
                 Credential.newBuilder()
-                        .setMethod(AccessResolver.MTLS_METHOD)
+                        .setMethod(Caller.MTLS_METHOD)
                         .setId(serial)
                         .setExpiresAtMs(memberCertificate.getNotAfter().getTime())
                         .build());

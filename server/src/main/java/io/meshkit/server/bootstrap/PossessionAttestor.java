@@ -22,7 +22,10 @@ public final class PossessionAttestor implements Attestor {
     public Map<String, String> attest(JoinRequest request, SigningRequest signingRequest, String tokenId) {
         byte[] message = PossessionProof.ofJoin(
                 quorumId, tokenId, request.getSpiffeId(), HexFormat.of().formatHex(signingRequest.publicKeySha256()));
-        if (!signingRequest.signed(message, request.getAttestation().getSignature().toByteArray())) { throw BootstrapErrors.invalidJoinProof(); }
+        if (!signingRequest.signed(
+                message, request.getAttestation().getSignature().toByteArray())) {
+            throw BootstrapErrors.invalidJoinProof();
+        }
         return request.getAttestation().getFactsMap();
     }
 }

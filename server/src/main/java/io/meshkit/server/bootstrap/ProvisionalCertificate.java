@@ -52,7 +52,9 @@ public final class ProvisionalCertificate {
         try {
             issue(config, now);
         } catch (RegistryException | IOException | GeneralSecurityException e) {
-            LOG.warn("Failed to replace this member's unusable certificates, so it may be unable to rejoin: {}", e.getMessage());
+            LOG.warn(
+                    "Failed to replace this member's unusable certificates, so it may be unable to rejoin: {}",
+                    e.getMessage());
         }
     }
 

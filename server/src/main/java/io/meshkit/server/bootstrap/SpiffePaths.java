@@ -1,7 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import io.meshkit.api.RegistryException;
 import java.util.Optional;
 

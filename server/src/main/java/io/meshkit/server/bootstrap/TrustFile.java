@@ -1,6 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.pki.Fingerprints;
 import io.omnirelay.pki.Pem;

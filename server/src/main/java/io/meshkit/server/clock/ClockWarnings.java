@@ -20,11 +20,10 @@ public final class ClockWarnings {
         if (offsetMs == 0) {
             return Optional.empty();
         }
-        return Optional.of(
-                "the system clock of " + node + " is " + formatRounded(Math.abs(offsetMs))
-                        + (offsetMs > 0 ? " ahead of" : " behind")
-                        + " the time that the node uses, so the node ignores it. Correct the system clock or,"
-                                + " if it is right, run: omnirelay quorum repair-clock");
+        return Optional.of("the system clock of " + node + " is " + formatRounded(Math.abs(offsetMs))
+                + (offsetMs > 0 ? " ahead of" : " behind")
+                + " the time that the node uses, so the node ignores it. Correct the system clock or,"
+                + " if it is right, run: omnirelay quorum repair-clock");
     }
 
     /**

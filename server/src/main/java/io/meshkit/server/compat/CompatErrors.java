@@ -1,7 +1,9 @@
 package io.meshkit.server.compat;
+
+import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
 
 /** Creates the errors of the legacy control API. */
 final class CompatErrors {
@@ -9,9 +11,7 @@ final class CompatErrors {
 
     static RegistryException tooManyItems(int max, String hint) {
         return RegistryException.of(
-                ErrorCode.LIMIT_EXCEEDED,
-                "the response would have more than " + max + " elements",
-                hint);
+                ErrorCode.LIMIT_EXCEEDED, "the response would have more than " + max + " elements", hint);
     }
 
     static RegistryException unknownStatus(String text) {

@@ -1,7 +1,6 @@
 package io.meshkit.server.compat;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.admission.MessageSizes;
 import io.meshkit.server.rpc.ReadHeap;

@@ -1,7 +1,5 @@
 package io.meshkit.server.compat;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.DiffShardsRequest;
 import io.meshkit.v1.ListShardsRequest;

@@ -1,8 +1,9 @@
 package io.meshkit.server.config;
+
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Collection;
+import java.util.List;
 
 /** Creates the errors in a server configuration. Most are lines that one {@link ConfigException} lists together. */
 final class ConfigErrors {
@@ -11,13 +12,11 @@ final class ConfigErrors {
     // Files and flags
 
     static ConfigException fileNotFound(Path file) {
-        return new ConfigException(List.of(
-                file + ": no such file"));
+        return new ConfigException(List.of(file + ": no such file"));
     }
 
     static ConfigException fileUnreadable(Path file, IOException cause) {
-        return new ConfigException(List.of(
-                file + ": cannot be read: " + cause.getMessage()));
+        return new ConfigException(List.of(file + ": cannot be read: " + cause.getMessage()));
     }
 
     static String malformedOverride(String flag) {
@@ -65,7 +64,8 @@ final class ConfigErrors {
     }
 
     static String expansionTooLong(String location, long max) {
-        return location + ": the variable references expand to more than " + max + " characters; write $$ for a dollar sign";
+        return location + ": the variable references expand to more than " + max
+                + " characters; write $$ for a dollar sign";
     }
 
     static String missingVariable(String location, String name, String explanation) {
@@ -88,7 +88,8 @@ final class ConfigErrors {
     }
 
     static String invalidNodeId(String node) {
-        return "members: '" + node + "' is not a valid node id: use 1 to 63 letters, digits, dots, underscores or hyphens,"
+        return "members: '" + node
+                + "' is not a valid node id: use 1 to 63 letters, digits, dots, underscores or hyphens,"
                 + " starting with a letter or digit";
     }
 
@@ -123,7 +124,8 @@ final class ConfigErrors {
     }
 
     static String invalidJwtPrefix(String prefix) {
-        return "authentication.jwt.prefix: '" + prefix + "' is not a valid prefix for principals: use letters, digits and . _ @ : / + = -,"
+        return "authentication.jwt.prefix: '" + prefix
+                + "' is not a valid prefix for principals: use letters, digits and . _ @ : / + = -,"
                 + " and avoid the reserved prefixes meshkit:, system: and spiffe:";
     }
 
@@ -146,7 +148,8 @@ final class ConfigErrors {
     }
 
     static String emptyTimeoutRange(String name) {
-        return "raft." + name + "-min-ms must be less than raft." + name + "-max-ms, so that randomized timeouts can resolve split votes";
+        return "raft." + name + "-min-ms must be less than raft." + name
+                + "-max-ms, so that randomized timeouts can resolve split votes";
     }
 
     static String incompleteReplication(List<String> missing) {

@@ -5,7 +5,6 @@ import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.services.ServiceKind;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
 import io.meshkit.storage.StoreSnapshot;

@@ -1,11 +1,13 @@
 package io.meshkit.server.discovery;
-import io.meshkit.api.RegistryException;
+
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Check;
 
 /** Creates the errors of service discovery. */
 final class DiscoveryErrors {
-    static final String CATALOG_FULL_HINT = "Remove or shrink some peers or service records, or increase the node's heap.";
+    static final String CATALOG_FULL_HINT =
+            "Remove or shrink some peers or service records, or increase the node's heap.";
     static final String FEWER_SERVICES_HINT = "Request fewer services at a time, with service=NAME.";
 
     private DiscoveryErrors() {}
@@ -13,17 +15,15 @@ final class DiscoveryErrors {
     // Catalog
 
     static RegistryException regionNotInSync() {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED,
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
                 "this region cannot serve discovery,"
                         + " because it is still copying the primary's records or has diverged from them",
                 "Retry in another region. For details, run: omnirelay mesh replication status");
     }
 
     static RegistryException catalogFull(String message) {
-        return RegistryException.of(
-                ErrorCode.LIMIT_EXCEEDED,
-                message,
-                CATALOG_FULL_HINT);
+        return RegistryException.of(ErrorCode.LIMIT_EXCEEDED, message, CATALOG_FULL_HINT);
     }
 
     // Prometheus targets

@@ -1,11 +1,10 @@
 package io.meshkit.server.discovery;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
-import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.peers.PeerKind;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.services.HostPort;
 import io.meshkit.domain.services.Location;
 import io.meshkit.domain.services.ResolvedService;

@@ -56,7 +56,9 @@ public final class DiskGate {
         long limit = wasLow ? min + min / HYSTERESIS_DIVISOR : min;
         low = min > 0 && currentFreeBytes < limit + currentCompactionBytes;
         if (low && !wasLow) {
-            LOG.warn("Disk space is low ({}); while this node is the leader, mutations that add data are refused", describeShortage());
+            LOG.warn(
+                    "Disk space is low ({}); while this node is the leader, mutations that add data are refused",
+                    describeShortage());
         } else if (wasLow && !low) {
             LOG.info("Disk space is no longer low: {} bytes free", currentFreeBytes);
         }
@@ -135,9 +137,9 @@ public final class DiskGate {
                 ? "the disk of the leader " + node + " has " + describeShortage()
                 : lowDiskMemberCount + " other members are low on disk space, and no majority has enough";
         throw new RegistryException(RegistryException.detail(
-                ErrorCode.OVERLOADED,
-                "mutations that add data are refused, because " + reason,
-                "Free disk space, or remove records. Reads and removals still work, and writes resume automatically.")
+                        ErrorCode.OVERLOADED,
+                        "mutations that add data are refused, because " + reason,
+                        "Free disk space, or remove records. Reads and removals still work, and writes resume automatically.")
                 .setRetryDelay(RegistryException.millis(RETRY_DELAY_MS))
                 .build());
     }

@@ -1,9 +1,9 @@
 package io.meshkit.server.disk;
 
 import io.meshkit.internal.v1.DiskState;
+import io.meshkit.raft.DiskReport;
+import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.health.DiskReport;
-import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.v1.DiskProblem;
 import java.util.List;
 import java.util.Locale;

@@ -5,8 +5,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ChaosStatus;
 import io.meshkit.v1.Experiment;
 import io.meshkit.v1.ExperimentPlan;
@@ -156,8 +154,7 @@ public final class ActiveFault implements ServerInterceptor {
             NegotiatedTransport transport = call.getAttributes().get(NegotiatedTransport.KEY);
             if ((transport != null && refuses(transport.transportName())) || !applyToCall()) {
                 return Errors.refuse(
-                        call,
-                        ExperimentErrors.injectedFault(fault.experiment().getNumber()));
+                        call, ExperimentErrors.injectedFault(fault.experiment().getNumber()));
             }
         }
         return next.startCall(call, headers);

@@ -1,4 +1,5 @@
 package io.meshkit.server.experiments;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 
@@ -14,20 +15,21 @@ final class ExperimentErrors {
     }
 
     static RegistryException invalidTargets(String problem) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, 
-                problem,
-                "Target only voting members, and fewer than half of them.");
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED, problem, "Target only voting members, and fewer than half of them.");
     }
 
     static RegistryException notSteady(String problem) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, 
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
                 "cannot start an experiment now: " + problem,
                 "Make sure that all members have chaos.enabled set, are ready,"
                         + " and pass their probes that are tagged steady.");
     }
 
     static RegistryException targetNotLeader(String leader) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, 
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
                 "only the leader can transfer leadership",
                 "Specify " + leader + " as the experiment's only target.");
     }

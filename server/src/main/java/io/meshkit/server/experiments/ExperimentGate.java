@@ -2,10 +2,8 @@ package io.meshkit.server.experiments;
 
 import static io.meshkit.domain.experiments.ExperimentKind.EXPERIMENT;
 
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.experiments.ExperimentHandlers;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.RequestPreprocessors;
@@ -16,7 +14,6 @@ import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.StartExperimentRequest;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -43,12 +40,14 @@ public record ExperimentGate(SteadyState steadyState) {
             return;
         }
         ExperimentPlan plan = request.getPlan();
-        steadyState
-                .blastRadiusProblem(plan)
-                .ifPresent(problem -> { throw ExperimentErrors.invalidTargets(problem); });
+        steadyState.blastRadiusProblem(plan).ifPresent(problem -> {
+            throw ExperimentErrors.invalidTargets(problem);
+        });
         String leader = steadyState.replica().leader().map(NodeId::value).orElse("");
         String healthProblem = steadyState.checkAll().problem();
-if (healthProblem != null) { throw ExperimentErrors.notSteady(healthProblem); }
+        if (healthProblem != null) {
+            throw ExperimentErrors.notSteady(healthProblem);
+        }
         if (plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_TRANSFER
                 && !plan.getNodesList().equals(List.of(leader))) {
             throw ExperimentErrors.targetNotLeader(leader);

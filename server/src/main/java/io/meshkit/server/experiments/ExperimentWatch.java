@@ -20,7 +20,6 @@ import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.RegistryRecord;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -167,7 +166,10 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
                     try {
                         step();
                     } catch (RuntimeException e) {
-                        LOG.warn("Failed to run the next step of chaos experiment {}; will retry: {}", experiment.getNumber(), e.getMessage());
+                        LOG.warn(
+                                "Failed to run the next step of chaos experiment {}; will retry: {}",
+                                experiment.getNumber(),
+                                e.getMessage());
                     }
                     var unused = changes.tryAcquire(INTERVAL_MS, TimeUnit.MILLISECONDS);
                 }

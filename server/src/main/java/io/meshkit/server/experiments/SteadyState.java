@@ -38,11 +38,13 @@ public record SteadyState(Replica replica, QuorumStatus localStatus, LeadershipT
         List<String> voters =
                 replica.membership().voterIds().stream().map(NodeId::value).toList();
         if (!voters.containsAll(plan.getNodesList())) {
-            return Optional.of("the targets " + plan.getNodesList() + " are not all among the voting members " + voters);
+            return Optional.of(
+                    "the targets " + plan.getNodesList() + " are not all among the voting members " + voters);
         }
         return 2 * plan.getNodesCount() < voters.size()
                 ? Optional.empty()
-                : Optional.of("the experiment targets " + plan.getNodesCount() + " of " + voters.size() + " voting members, which is not a minority");
+                : Optional.of("the experiment targets " + plan.getNodesCount() + " of " + voters.size()
+                        + " voting members, which is not a minority");
     }
 
     Finding checkAll() {

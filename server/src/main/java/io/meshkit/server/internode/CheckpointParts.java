@@ -2,7 +2,6 @@ package io.meshkit.server.internode;
 
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.CheckpointPart;
 import io.omnirelay.transport.Errors;

@@ -84,7 +84,9 @@ final class CheckpointReceiver {
                         verifyManifest(part.getManifest());
                         manifestReceived = true;
                     }
-                    case PART_NOT_SET -> throw new IOException("checkpoint: received a kind of message that this version does not support");
+                    case PART_NOT_SET ->
+                        throw new IOException(
+                                "checkpoint: received a kind of message that this version does not support");
                 }
             }
         } finally {
@@ -99,7 +101,9 @@ final class CheckpointReceiver {
     private void beginFile(CheckpointPart.FileBegin begin) throws IOException {
         check(currentFile == null, "received a new file before the previous one was complete");
         Path path = directory.resolve(begin.getPath()).normalize();
-        check(path.startsWith(directory) && !path.equals(directory), "received a path outside the checkpoint directory: " + begin.getPath());
+        check(
+                path.startsWith(directory) && !path.equals(directory),
+                "received a path outside the checkpoint directory: " + begin.getPath());
         requireRoom(Math.max(begin.getSizeBytes(), begin.getRemainingBytes()));
         Files.createDirectories(Objects.requireNonNull(path.getParent()));
         FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -110,8 +114,8 @@ final class CheckpointReceiver {
         long freeBytes = directory.toFile().getUsableSpace();
         check(
                 freeBytes - bytes >= freeBytesMin,
-                "not enough disk space: " + freeBytes + " bytes are free, " + bytes + " more must be received, and storage.free-bytes-min "
-                        + freeBytesMin + " must stay free");
+                "not enough disk space: " + freeBytes + " bytes are free, " + bytes
+                        + " more must be received, and storage.free-bytes-min " + freeBytesMin + " must stay free");
     }
 
     private void writeData(ByteBuffer data) throws IOException {

@@ -3,7 +3,6 @@ package io.meshkit.server.internode;
 import static io.meshkit.server.internode.UnaryCalls.isUnimplemented;
 
 import io.grpc.CallOptions;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.ChangeMembersRequest;
@@ -26,12 +25,12 @@ import io.meshkit.internal.v1.ReadIndexResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
 import io.meshkit.raft.Acknowledgement;
+import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
-import io.meshkit.raft.health.DiskReport;
 import io.meshkit.server.bootstrap.RenewalCalls;
 import io.meshkit.server.disk.DiskCalls;
 import io.meshkit.server.disk.DiskReports;
@@ -202,9 +201,7 @@ public final class GrpcPeerRpc
             NodeId leader, FinalizeRequest request, long timeoutMs) {
         return channels.call(leader, MemberNodeServiceGrpc.getFinishUpgradeMethod(), request, timeoutMs)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        isUnimplemented(failure)
-                                ? InternodeErrors.leaderLacksFeatureLevels(leader)
-                                : failure));
+                        isUnimplemented(failure) ? InternodeErrors.leaderLacksFeatureLevels(leader) : failure));
     }
 
     /**

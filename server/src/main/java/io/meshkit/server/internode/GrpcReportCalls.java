@@ -1,8 +1,6 @@
 package io.meshkit.server.internode;
 
 import io.grpc.MethodDescriptor;
-import io.meshkit.api.RegistryException;
-import io.meshkit.domain.validation.Errors;
 import io.meshkit.internal.v1.ReadReportsRequest;
 import io.meshkit.internal.v1.ReadReportsResponse;
 import io.meshkit.internal.v1.ReportNodeServiceGrpc;
@@ -33,8 +31,6 @@ public record GrpcReportCalls(MemberChannels channels) implements ReportCalls {
     private <Q, R> CompletableFuture<R> call(NodeId leader, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         CompletableFuture<R> response = channels.call(leader, method, request, timeoutMs);
         return response.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                UnaryCalls.isUnimplemented(failure)
-                        ? InternodeErrors.leaderLacksConfigReports(leader)
-                        : failure));
+                UnaryCalls.isUnimplemented(failure) ? InternodeErrors.leaderLacksConfigReports(leader) : failure));
     }
 }

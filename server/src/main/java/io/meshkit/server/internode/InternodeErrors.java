@@ -1,4 +1,5 @@
 package io.meshkit.server.internode;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
@@ -9,8 +10,8 @@ import io.meshkit.v1.ErrorDetail;
 
 /** Creates the errors of calls between members. */
 final class InternodeErrors {
-    static final String FORMER_MEMBER_HINT = "Stop that node, and replace its directory with the one that omnirelay quorum"
-            + " recover wrote for it.";
+    static final String FORMER_MEMBER_HINT =
+            "Stop that node, and replace its directory with the one that omnirelay quorum" + " recover wrote for it.";
 
     private InternodeErrors() {}
 
@@ -24,7 +25,10 @@ final class InternodeErrors {
     }
 
     static ErrorDetail memberTimedOut(ErrorDetail timeout) {
-        return timeout.toBuilder().setMessage("another member did not answer in time").setHint(Waits.RETRY_HINT).build();
+        return timeout.toBuilder()
+                .setMessage("another member did not answer in time")
+                .setHint(Waits.RETRY_HINT)
+                .build();
     }
 
     static RegistryException notMember(String caller) {
@@ -35,7 +39,8 @@ final class InternodeErrors {
     }
 
     static RegistryException formerMember(ErrorCode code) {
-        return RegistryException.of(code, 
+        return RegistryException.of(
+                code,
                 "this node is a member of the former quorum: after a disaster recovery,"
                         + " the other members reject certificates from before the recovery",
                 FORMER_MEMBER_HINT);
@@ -44,26 +49,25 @@ final class InternodeErrors {
     // Calls to the leader
 
     static RegistryException forwardedCallEnded(Replica replica) {
-        return notProposed(replica, 
-                "the forwarded request was cancelled or timed out before the leader could process it");
+        return notProposed(
+                replica, "the forwarded request was cancelled or timed out before the leader could process it");
     }
 
     static RegistryException notLeaderInTerm(Replica replica, long term) {
-        return notProposed(replica, 
-                replica.self() + " is not the leader in term " + term);
+        return notProposed(replica, replica.self() + " is not the leader in term " + term);
     }
 
     static RegistryException leaderDiskStalled(Replica replica) {
-        return notProposed(replica, DiskReports.describe(replica.self(), replica.diskStatus().ownReport()));
+        return notProposed(
+                replica,
+                DiskReports.describe(replica.self(), replica.diskStatus().ownReport()));
     }
 
     private static RegistryException notProposed(Replica replica, String message) {
-        return new RegistryException(RegistryException.detail(
-                ErrorCode.NO_LEADER,
-                message,
-                "Retry the request. It was not applied.")
-                .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
-                .build());
+        return new RegistryException(
+                RegistryException.detail(ErrorCode.NO_LEADER, message, "Retry the request. It was not applied.")
+                        .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
+                        .build());
     }
 
     static RegistryException notForwardable() {
@@ -82,7 +86,8 @@ final class InternodeErrors {
     }
 
     static RegistryException leaderLacksConfigReports(NodeId leader) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED,
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
                 "the leader, " + leader + ", runs a version that does not keep config reports",
                 "Upgrade all members.");
     }
@@ -97,10 +102,7 @@ final class InternodeErrors {
     }
 
     static RegistryException shuttingDown() {
-        return RegistryException.of(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "this node is shutting down",
-                "");
+        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "this node is shutting down", "");
     }
 
     static RegistryException receiverTooOld(int level) {
@@ -126,9 +128,6 @@ final class InternodeErrors {
 
     static RegistryException checkpointNotSent(Exception cause) {
         return RegistryException.of(
-                ErrorCode.INTERNAL,
-                "the checkpoint could not be sent",
-                "See the log of the sending member.",
-                cause);
+                ErrorCode.INTERNAL, "the checkpoint could not be sent", "See the log of the sending member.", cause);
     }
 }

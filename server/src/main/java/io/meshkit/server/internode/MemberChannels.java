@@ -5,7 +5,6 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.CurrentTermRequest;
 import io.meshkit.internal.v1.NodeServiceGrpc;
@@ -95,9 +94,7 @@ public final class MemberChannels implements AutoCloseable {
      * @throws RegistryException NO_LEADER if the member's address is not known; nothing was sent
      */
     ManagedChannel channelTo(NodeId member) {
-        String address = directory
-                .nodeAddress(member)
-                .orElseThrow(() -> InternodeErrors.addressUnknown(member));
+        String address = directory.nodeAddress(member).orElseThrow(() -> InternodeErrors.addressUnknown(member));
         Link link = links.compute(member, (node, existingLink) -> {
             if (existingLink != null && existingLink.address().equals(address)) {
                 return existingLink;
@@ -159,7 +156,7 @@ public final class MemberChannels implements AutoCloseable {
                 continue;
             }
             boolean connectIfIdle = true;
-ConnectivityState state = link.channel().getState(connectIfIdle);
+            ConnectivityState state = link.channel().getState(connectIfIdle);
             if (state == ConnectivityState.TRANSIENT_FAILURE) {
                 link.channel().resetConnectBackoff();
             }

@@ -35,7 +35,8 @@ public record MemberHandshake(ServerConfig config) {
                     + config.raftTls().certificate() + ": " + Handshakes.reason(e)
                     + ". The certificate must be signed by a CA in "
                     + config.raftTls().ca()
-                    + ", allow both serverAuth and clientAuth, and contain the SPIFFE id " + config.spiffeId(config.node()));
+                    + ", allow both serverAuth and clientAuth, and contain the SPIFFE id "
+                    + config.spiffeId(config.node()));
         }
         return checkHostName(files);
     }

@@ -164,7 +164,10 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
         }
         if (cache.put(certificate, new CachedStatus(certificateStatus, currentVersion)) == null
                 && certificateStatus == CertificateStatus.FORMER) {
-            LOG.warn("Refusing {}, a member of the former quorum from before the disaster recovery. {}", nodeName(certificate), InternodeErrors.FORMER_MEMBER_HINT);
+            LOG.warn(
+                    "Refusing {}, a member of the former quorum from before the disaster recovery. {}",
+                    nodeName(certificate),
+                    InternodeErrors.FORMER_MEMBER_HINT);
         }
         return certificateStatus;
     }

@@ -153,7 +153,8 @@ public final class MemberTls implements TlsWatcher.Target {
         try {
             return clientContext(tls.main(), config.spiffeId(node)::equals);
         } catch (SSLException | GeneralSecurityException e) {
-            throw new IllegalStateException("the member's certificate, key or CA file (tls.raft) is no longer valid", e);
+            throw new IllegalStateException(
+                    "the member's certificate, key or CA file (tls.raft) is no longer valid", e);
         }
     }
 
@@ -165,7 +166,8 @@ public final class MemberTls implements TlsWatcher.Target {
             return new Contexts(
                     serverContext(tls.main(), id -> id.startsWith(nodeIdPrefix)), tls, new ConcurrentHashMap<>());
         } catch (SSLException | GeneralSecurityException e) {
-            throw new IllegalArgumentException("the member's certificate, key or CA file (tls.raft) is not valid: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "the member's certificate, key or CA file (tls.raft) is not valid: " + e.getMessage(), e);
         }
     }
 

@@ -54,7 +54,8 @@ final class MemberTrust extends X509ExtendedTrustManager {
     private void checkMember(X509Certificate[] chain) throws CertificateException {
         String id = PeerIdentity.of(chain[0]).spiffeId().orElse("no SPIFFE id");
         if (!isExpectedId.test(id)) {
-            throw new CertificateException("the certificate belongs to " + id + ", which is not the expected member of this quorum");
+            throw new CertificateException(
+                    "the certificate belongs to " + id + ", which is not the expected member of this quorum");
         }
         // Reject only revoked certificates here. One from before a disaster recovery passes the handshake, so that its
         // RPCs can then be rejected (by NodeGate) with an error that explains why.

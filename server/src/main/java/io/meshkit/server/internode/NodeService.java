@@ -6,8 +6,6 @@ import static io.meshkit.server.internode.UnaryCalls.respondAsync;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.internal.v1.CheckpointPart;
 import io.meshkit.internal.v1.CurrentTermRequest;

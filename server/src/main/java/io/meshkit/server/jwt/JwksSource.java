@@ -112,7 +112,8 @@ public final class JwksSource {
             }
         }
         if (usableKeys.isEmpty()) {
-            throw new IOException(sourceName + " has no RSA key of at least " + RSA_BITS_MIN + " bits or EC key for signatures");
+            throw new IOException(
+                    sourceName + " has no RSA key of at least " + RSA_BITS_MIN + " bits or EC key for signatures");
         }
         return usableKeys;
     }

@@ -2,8 +2,8 @@ package io.meshkit.server.jwt;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.meshkit.domain.access.AccessChecks;
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.AuthenticationProvider.RefusedException;

@@ -1,9 +1,10 @@
 package io.meshkit.server.jwt;
+
 import com.nimbusds.jwt.EncryptedJWT;
 import com.nimbusds.jwt.JWT;
-import io.meshkit.server.config.JwtRules;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.server.access.AuthenticationProvider.RefusedException;
+import io.meshkit.server.config.JwtRules;
 
 /** Creates the errors for rejected JWTs. None of them may quote the token. */
 final class JwtErrors {
@@ -18,15 +19,12 @@ final class JwtErrors {
     }
 
     static RefusedException malformed() {
-        return new RefusedException(
-                "the bearer token is not a well-formed JWT",
-                "Send the issuer's token unchanged.");
+        return new RefusedException("the bearer token is not a well-formed JWT", "Send the issuer's token unchanged.");
     }
 
     static RefusedException wrongType() {
         return new RefusedException(
-                "the JWT's type (typ header) is not accepted for authentication",
-                "Send an access token.");
+                "the JWT's type (typ header) is not accepted for authentication", "Send an access token.");
     }
 
     // Signature
@@ -57,17 +55,13 @@ final class JwtErrors {
     }
 
     static RefusedException invalidSignature() {
-        return new RefusedException(
-                "the JWT's signature is not valid",
-                "Get a new token from the issuer.");
+        return new RefusedException("the JWT's signature is not valid", "Get a new token from the issuer.");
     }
 
     // Claims
 
     static RefusedException expired() {
-        return new RefusedException(
-                "the JWT has expired",
-                "Get a new token from the issuer.");
+        return new RefusedException("the JWT has expired", "Get a new token from the issuer.");
     }
 
     static RefusedException notYetValid() {
@@ -77,9 +71,7 @@ final class JwtErrors {
     }
 
     static RefusedException noExpiry() {
-        return new RefusedException(
-                "the JWT has no expiration time",
-                "Configure the issuer to set the exp claim.");
+        return new RefusedException("the JWT has no expiration time", "Configure the issuer to set the exp claim.");
     }
 
     static RefusedException wrongIssuer() {
@@ -98,7 +90,8 @@ final class JwtErrors {
     static RefusedException invalidPrincipal(JwtRules rules) {
         return new RefusedException(
                 "the JWT's claim " + rules.principalClaim() + " is missing or is not a valid principal name",
-                "The claim must have 1 to " + (256 - rules.prefix().length()) + " characters (letters, digits and . _ @ : / + = -).");
+                "The claim must have 1 to " + (256 - rules.prefix().length())
+                        + " characters (letters, digits and . _ @ : / + = -).");
     }
 
     static RefusedException tooManyGroups(int count) {

@@ -103,7 +103,8 @@ final class ExpiryGuard {
         if (!next.reason().equals(status.reason())) {
             LOG.warn(
                     next.isEngaged()
-                            ? "Lease expiry is paused: " + HoldTexts.describe("overdue peers", next.untilMs(), next.reason())
+                            ? "Lease expiry is paused: "
+                                    + HoldTexts.describe("overdue peers", next.untilMs(), next.reason())
                             : "Lease expiry has resumed: the mass-expiry guard is no longer engaged");
         }
         status = next;
@@ -157,7 +158,10 @@ final class ExpiryGuard {
             recovery.release();
             releaseReason = "released from the mass-expiry guard: " + reason;
         }
-        LOG.warn("An operator released the mass-expiry guard, so {} overdue leases can now expire; reason: {}", status.peers().size(), reason);
+        LOG.warn(
+                "An operator released the mass-expiry guard, so {} overdue leases can now expire; reason: {}",
+                status.peers().size(),
+                reason);
         return status.peers().size();
     }
 

@@ -2,8 +2,6 @@ package io.meshkit.server.leases;
 
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.GetLeaseSummaryResponse;

@@ -1,7 +1,9 @@
 package io.meshkit.server.leases;
+
+import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
 import io.meshkit.domain.validation.DomainLimits;
 
 /** Creates the errors of the lease RPCs. */

@@ -1,13 +1,11 @@
 package io.meshkit.server.leases;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.kernel.LeaseRows;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;

@@ -78,8 +78,10 @@ public final class LivenessReporter implements AutoCloseable {
                 hook.stuck(String.valueOf(e.getMessage()));
                 if (alive) {
                     alive = false;
-                    LOG.error("This node failed its liveness check and has stopped notifying the service"
-                            + " manager's watchdog, which may restart it", e);
+                    LOG.error(
+                            "This node failed its liveness check and has stopped notifying the service"
+                                    + " manager's watchdog, which may restart it",
+                            e);
                 }
             }
             try {

@@ -63,10 +63,7 @@ public final class StartSequence {
             succeeded = true;
             return result;
         } catch (IOException | IllegalArgumentException e) {
-            throw new StartupException(
-                FileProblem.describe(e),
-                "See the node's log for details.",
-                e);
+            throw new StartupException(FileProblem.describe(e), "See the node's log for details.", e);
         } finally {
             long nanos = nanoTime.getAsLong() - stepStartNanos;
             steps.add(new StepDuration(name, nanos));

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 record HistoryPoint(long revision, ByteString hash) {
     static final long NEWEST = 0;
 
-
     /**
      * Reads the hash at the revision, or at the newest one if {@code revision} is {@link #NEWEST} or beyond it.
      * Returns empty if there is no such entry or it was compacted.

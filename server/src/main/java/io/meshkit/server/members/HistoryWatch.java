@@ -74,7 +74,8 @@ public final class HistoryWatch {
     }
 
     private void reportDivergence(NodeId leader, long firstDivergent, long localRevision) {
-        String message = "this node's history has diverged from the leader's: revisions " + firstDivergent + " to " + localRevision
+        String message = "this node's history has diverged from the leader's: revisions " + firstDivergent + " to "
+                + localRevision
                 + " are different or missing on the leader, so the quorum has lost acknowledged changes";
         if (isMajorityWithout(leader, localRevision)) {
             fatalHandler.fatal(
@@ -83,8 +84,10 @@ public final class HistoryWatch {
                             + " start the node again: it then rejoins and copies the data from the other members",
                     new IllegalStateException("the histories of this node and the leader have diverged"));
         } else {
-            LOG.error("Data loss detected: {}. This node keeps running,"
-                    + " because the other members have no majority without it", message);
+            LOG.error(
+                    "Data loss detected: {}. This node keeps running,"
+                            + " because the other members have no majority without it",
+                    message);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.meshkit.server.members;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -121,8 +119,7 @@ public final class MemberChanges {
                     remove(requester, leavingNode, request.getReplace().getForce());
                 });
             }
-            case CHANGE_NOT_SET ->
-                throw MemberErrors.unknownChange();
+            case CHANGE_NOT_SET -> throw MemberErrors.unknownChange();
         };
     }
 
@@ -133,7 +130,8 @@ public final class MemberChanges {
         return startExclusively(kind, node, null, steps);
     }
 
-    private CompletableFuture<Void> startExclusively(String kind, NodeId node, @Nullable NodeId replaced, Runnable steps) {
+    private CompletableFuture<Void> startExclusively(
+            String kind, NodeId node, @Nullable NodeId replaced, Runnable steps) {
         CompletableFuture<Void> completion = new CompletableFuture<>();
         synchronized (this) {
             if (changeInProgress != null && !changeInProgress.isDone()) {
@@ -321,8 +319,7 @@ public final class MemberChanges {
 
     private Member requireRemovable(NodeId leavingNode) {
         Roster roster = Roster.of(replica);
-        Member member = roster.find(leavingNode)
-                .orElseThrow(() -> MemberErrors.notMember(leavingNode, roster));
+        Member member = roster.find(leavingNode).orElseThrow(() -> MemberErrors.notMember(leavingNode, roster));
         if (leavingNode.equals(replica.self())) {
             throw MemberErrors.removingLeader(leavingNode);
         }

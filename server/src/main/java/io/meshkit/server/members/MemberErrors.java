@@ -1,20 +1,22 @@
 package io.meshkit.server.members;
+
 import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
-import io.meshkit.v1.QuorumChange;
-import java.util.List;
 import io.meshkit.raft.StartupException;
 import io.meshkit.server.config.FileProblem;
+import io.meshkit.v1.QuorumChange;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 
 /** Creates the errors of membership changes, rejoining and upgrades. */
 final class MemberErrors {
-    private static final String NEW_ID_HINT = "Empty the node's data directory,"
-            + " and add it under an id that has never been used in this quorum.";
+    private static final String NEW_ID_HINT =
+            "Empty the node's data directory," + " and add it under an id that has never been used in this quorum.";
     private static final String STATUS_HINT = "To check the members, run: omnirelay quorum status";
 
     private MemberErrors() {}
@@ -22,10 +24,7 @@ final class MemberErrors {
     // All membership changes
 
     static RegistryException notLeader(NodeId self) {
-        return RegistryException.of(
-                ErrorCode.NO_LEADER,
-                self + " is not the leader",
-                "Retry on the leader.");
+        return RegistryException.of(ErrorCode.NO_LEADER, self + " is not the leader", "Retry on the leader.");
     }
 
     static RegistryException unknownChange() {
@@ -38,7 +37,8 @@ final class MemberErrors {
     static RegistryException changeInProgress(QuorumChange change) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "a membership change is in progress: " + change.getKind() + " " + change.getNode() + ", " + change.getPhase(),
+                "a membership change is in progress: " + change.getKind() + " " + change.getNode() + ", "
+                        + change.getPhase(),
                 "Wait for it to finish, or stop the joining node if it cannot catch up."
                         + " To see its progress, run: omnirelay quorum members list");
     }
@@ -113,9 +113,7 @@ final class MemberErrors {
 
     static RegistryException notMember(NodeId node, Roster roster) {
         return RegistryException.of(
-                ErrorCode.NOT_FOUND,
-                node + " is not a member of the quorum",
-                "Specify one of " + roster.ids() + ".");
+                ErrorCode.NOT_FOUND, node + " is not a member of the quorum", "Specify one of " + roster.ids() + ".");
     }
 
     static RegistryException removingLeader(NodeId node) {
@@ -128,7 +126,8 @@ final class MemberErrors {
     static RegistryException noMajorityWithout(NodeId node, List<NodeId> unavailable, List<NodeId> remaining) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "without " + node + " the quorum would have no majority: " + unavailable + " of " + remaining + " do not answer or are being repaired",
+                "without " + node + " the quorum would have no majority: " + unavailable + " of " + remaining
+                        + " do not answer or are being repaired",
                 "Start the unavailable members, or remove them first, one at a time.");
     }
 
@@ -157,20 +156,17 @@ final class MemberErrors {
     }
 
     static StartupException rejoinInterrupted() {
-        return new StartupException(
-                "interrupted while waiting for the other members",
-                "Start the node again.");
+        return new StartupException("interrupted while waiting for the other members", "Start the node again.");
     }
 
     static RegistryException othersHaveNoLeader() {
-        return RegistryException.of(ErrorCode.NO_LEADER, 
-                "the other members answer, but have no leader",
-                STATUS_HINT);
+        return RegistryException.of(ErrorCode.NO_LEADER, "the other members answer, but have no leader", STATUS_HINT);
     }
 
     /** The advice is part of the message, because only the message is logged. */
     static RegistryException othersUnreachable(List<String> failures) {
-        return RegistryException.of(ErrorCode.NO_LEADER, 
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
                 String.join(", and ", failures) + ". Start the members that are down, or check the network."
                         + " If omnirelay quorum status shows that they are ready,"
                         + " check this node's certificate. If they have lost their data too,"
@@ -186,10 +182,7 @@ final class MemberErrors {
     }
 
     static RegistryException removed(NodeId id) {
-        return RegistryException.of(
-                ErrorCode.FORBIDDEN,
-                id + " was removed from the quorum",
-                NEW_ID_HINT);
+        return RegistryException.of(ErrorCode.FORBIDDEN, id + " was removed from the quorum", NEW_ID_HINT);
     }
 
     // Upgrades

@@ -7,13 +7,12 @@ import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
 import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.identity.DamagedCopies;
-import io.meshkit.server.config.FileProblem;
+import io.meshkit.raft.identity.LostData;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.QuorumMember;
@@ -109,7 +108,8 @@ public final class MemberRejoin implements AutoCloseable {
         return announceNoData().stream()
                 .flatMap(reply -> reply.objection().stream())
                 .findFirst()
-                .map(objection -> "its data directory " + config.directory() + " is empty, but the other members report that it has run before");
+                .map(objection -> "its data directory " + config.directory()
+                        + " is empty, but the other members report that it has run before");
     }
 
     /**

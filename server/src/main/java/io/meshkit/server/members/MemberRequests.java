@@ -1,9 +1,5 @@
 package io.meshkit.server.members;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Deadline;

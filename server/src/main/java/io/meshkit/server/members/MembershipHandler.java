@@ -1,6 +1,5 @@
 package io.meshkit.server.members;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.ChangeMembersRequest;

@@ -1,7 +1,5 @@
 package io.meshkit.server.members;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
 import io.meshkit.raft.Member;
@@ -77,14 +75,11 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
 
     /** Runs a change and waits until the deadline. After a timeout the change continues, and the member retries. */
     private void runStep(NodeId id, Runnable step, Deadline deadline) {
-        CompletableFuture<Void> change = changes.startExclusively(
-                "return",
-                id,
-                () -> {
-                    // An operator may have removed the member since the request arrived.
-                    requireNotRemoved(id);
-                    step.run();
-                });
+        CompletableFuture<Void> change = changes.startExclusively("return", id, () -> {
+            // An operator may have removed the member since the request arrived.
+            requireNotRemoved(id);
+            step.run();
+        });
         Waits.await(change, MemberChanges.waitDeadline(deadline));
     }
 }

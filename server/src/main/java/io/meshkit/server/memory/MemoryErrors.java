@@ -1,8 +1,9 @@
 package io.meshkit.server.memory;
-import io.meshkit.raft.StartupException;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.StartupException;
 
 /** Creates the errors of the in-memory registry. */
 final class MemoryErrors {
@@ -17,15 +18,12 @@ final class MemoryErrors {
 
     static StartupException notReady() {
         return new StartupException(
-                "the in-memory registry did not become ready in time",
-                "See its log for the cause.");
+                "the in-memory registry did not become ready in time", "See its log for the cause.");
     }
 
     static StartupException interrupted(InterruptedException cause) {
         return new StartupException(
-                "interrupted while waiting for the in-memory registry to start",
-                "Start it again.",
-                cause);
+                "interrupted while waiting for the in-memory registry to start", "Start it again.", cause);
     }
 
     static RegistryException noOtherMembers(NodeId member) {

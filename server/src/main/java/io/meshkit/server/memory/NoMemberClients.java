@@ -1,7 +1,5 @@
 package io.meshkit.server.memory;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ChangeMembersRequest;
 import io.meshkit.internal.v1.ClockReading;
 import io.meshkit.internal.v1.FinalizeRequest;

@@ -19,34 +19,48 @@ final class CallFamilies {
     static final List<MetricFamily> ALL = List.of(
             counter("meshkit_requests_total", "Calls by RPC, error code or OK, and transport.")
                     .withLabels("verb", "code", "transport"),
-            histogram("meshkit_request_duration_seconds", "Duration of client calls by RPC; for a stream, the time that it stayed open.")
+            histogram(
+                            "meshkit_request_duration_seconds",
+                            "Duration of client calls by RPC; for a stream, the time that it stayed open.")
                     .withLabels("verb"),
             gauge("meshkit_admission_calls", "Client calls in progress on this node."),
             gauge("meshkit_admission_calls_max", "Maximum number of client calls in progress on this node."),
             gauge(
-                    "meshkit_admission_memory_bytes", "Estimated heap in use for requests, calls, watches and xDS streams."),
-            gauge("meshkit_admission_memory_bytes_max", "Limit on the heap for requests, calls and streams, excluding reserved capacity."),
+                    "meshkit_admission_memory_bytes",
+                    "Estimated heap in use for requests, calls, watches and xDS streams."),
+            gauge(
+                    "meshkit_admission_memory_bytes_max",
+                    "Limit on the heap for requests, calls and streams, excluding reserved capacity."),
             gauge("meshkit_admission_unsent_bytes", "Size of the responses that their callers have not received."),
-            gauge("meshkit_admission_unsent_bytes_max", "Limit on the size of unsent responses, excluding reserved capacity."),
+            gauge(
+                    "meshkit_admission_unsent_bytes_max",
+                    "Limit on the size of unsent responses, excluding reserved capacity."),
             gauge("meshkit_admission_lists_waiting", "List requests that are queued by admission control."),
             gauge("meshkit_admission_mutations_waiting", "Mutations that are queued by admission control."),
             gauge("meshkit_admission_tasks_waiting", "Request and TLS handshake tasks that are waiting for the CPU."),
             gauge("meshkit_admission_handshakes_pending", "TLS handshakes over TCP that are waiting or in flight."),
             counter(
-                    "meshkit_admission_registrations_lingered_total", "Peer registrations that could be delayed for batching during a burst of connections."),
+                    "meshkit_admission_registrations_lingered_total",
+                    "Peer registrations that could be delayed for batching during a burst of connections."),
             gauge("meshkit_admission_identities", "Client identities that admission control tracks."),
             counter(
                             "meshkit_admission_refused_total",
                             "Calls refused by a limit: rate, identity, node, cpu, mutations, lists, watches, xds,"
                                     + " probes, memory, unsent or bytes.")
                     .withLabels("limit"),
-            counter("meshkit_access_denied_total", "Calls that failed authentication or authorization, by error code.").withLabels("code"),
+            counter("meshkit_access_denied_total", "Calls that failed authentication or authorization, by error code.")
+                    .withLabels("code"),
             counter(
-                    "meshkit_access_denials_unrecorded_total", "Denied calls that are missing from the audit history, or recorded without an actor."),
+                    "meshkit_access_denials_unrecorded_total",
+                    "Denied calls that are missing from the audit history, or recorded without an actor."),
             gauge("meshkit_access_admin_seconds", "Time until the last admin access expires; +Inf with a certificate."),
-            gauge("meshkit_access_ending", "Tokens and role bindings that expire within a week, excluding short-lived ones.")
+            gauge(
+                            "meshkit_access_ending",
+                            "Tokens and role bindings that expire within a week, excluding short-lived ones.")
                     .withLabels("kind"),
-            gauge("meshkit_issuing_key", "1 if this node can issue certificates with the CA, 0 if not; NaN without such a CA.")
+            gauge(
+                            "meshkit_issuing_key",
+                            "1 if this node can issue certificates with the CA, 0 if not; NaN without such a CA.")
                     .withLabels("ca"),
             gauge("meshkit_jwt_keys", "Public keys of the JWT issuer that the node accepts."),
             gauge("meshkit_jwt_keys_age_seconds", "Time since the JWT issuer's keys were fetched."),
@@ -89,12 +103,16 @@ final class CallFamilies {
             gauge(
                     "omnirelay_policy_downgrade_ratio",
                     "Share of the allowed combinations of transport and encoding that" + " are downgrades."),
-            gauge("omnirelay_policy_exception_expiry_seconds", "Time until the next transport policy exception for an endpoint or category expires.")
+            gauge(
+                            "omnirelay_policy_exception_expiry_seconds",
+                            "Time until the next transport policy exception for an endpoint or category expires.")
                     .withLabels("target")
                     .withFormerName(
                             "omnirelay_policy_exception_days",
                             Type.GAUGE,
                             seconds -> Math.floor(seconds / DAY_SECONDS)),
             counter("omnirelay_policy_evaluations_total", "Evaluations of the transport policy."),
-            counter("omnirelay_policy_live_ignored_total", "Times that the node has ignored an invalid or conflicting transport policy document."));
+            counter(
+                    "omnirelay_policy_live_ignored_total",
+                    "Times that the node has ignored an invalid or conflicting transport policy document."));
 }

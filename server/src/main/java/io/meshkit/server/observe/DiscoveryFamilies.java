@@ -18,7 +18,8 @@ final class DiscoveryFamilies {
      */
     static final List<MetricFamily> ALL = List.of(
             gauge(
-                    "meshkit_services", "Discoverable services, including peer roles; 0 until a service is defined or looked up."),
+                    "meshkit_services",
+                    "Discoverable services, including peer roles; 0 until a service is defined or looked up."),
             gauge("meshkit_service_endpoints", "Endpoints that accept calls, summed over all services."),
             gauge(
                             "meshkit_service_findings",
@@ -31,6 +32,10 @@ final class DiscoveryFamilies {
             counter("meshkit_xds_refusals_total", "xDS responses that a client has refused (NACK).")
                     .withLabels("type"),
             counter("meshkit_dns_queries_total", "DNS queries answered.").withLabels("code"),
-            gauge("meshkit_config_reports_bytes", "Memory used by clients' reports of their applied config versions; 0 on followers."),
-            counter("meshkit_config_reports_dropped_total", "Clients' reports of their applied config versions that were dropped for lack of memory."));
+            gauge(
+                    "meshkit_config_reports_bytes",
+                    "Memory used by clients' reports of their applied config versions; 0 on followers."),
+            counter(
+                    "meshkit_config_reports_dropped_total",
+                    "Clients' reports of their applied config versions that were dropped for lack of memory."));
 }

@@ -46,7 +46,9 @@ public final class HttpRoutes {
     private Response livenessResponse() {
         // The node fails the liveness check only if it is a leader that is stuck applying entries, which a restart
         // fixes.
-        return status.isAlive() ? Response.text(200, "ok\n") : Response.text(503, "this node is the leader, but has stopped applying log entries\n");
+        return status.isAlive()
+                ? Response.text(200, "ok\n")
+                : Response.text(503, "this node is the leader, but has stopped applying log entries\n");
     }
 
     private Response readinessResponse() {

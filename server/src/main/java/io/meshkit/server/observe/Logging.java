@@ -46,8 +46,8 @@ public final class Logging {
         root.addAppender(rateLimiter);
         JulBridge.install();
         // The JVM's own handler would print the exception to the console without its redaction.
-        Thread.setDefaultUncaughtExceptionHandler(
-                (thread, failure) -> root.error("Thread {} terminated with an uncaught exception", thread.getName(), failure));
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
+                root.error("Thread {} terminated with an uncaught exception", thread.getName(), failure));
         level(config.level());
     }
 

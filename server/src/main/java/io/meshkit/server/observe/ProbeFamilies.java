@@ -14,7 +14,8 @@ final class ProbeFamilies {
     static final List<MetricFamily> ALL = Stream.concat(
                     ProbeMetric.ALL.stream().map(ProbeFamilies::toFamily),
                     Stream.of(gauge(
-                            "meshkit_experiment_active", "1 while a chaos experiment is injecting a fault into this node.")))
+                            "meshkit_experiment_active",
+                            "1 while a chaos experiment is injecting a fault into this node.")))
             .toList();
 
     private static MetricFamily toFamily(ProbeMetric metric) {

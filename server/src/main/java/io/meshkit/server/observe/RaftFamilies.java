@@ -27,7 +27,9 @@ final class RaftFamilies {
                     "The number of members that are joining, being repaired, or not completely removed."),
             gauge("meshkit_raft_term", "The Raft term; grows with every election, and survives restarts."),
             gauge("meshkit_raft_log_end_index", "Index of the last entry in the node's Raft log."),
-            gauge("meshkit_raft_committed_index", "Index of the last Raft log entry that the node knows to be committed."),
+            gauge(
+                    "meshkit_raft_committed_index",
+                    "Index of the last Raft log entry that the node knows to be committed."),
             gauge("meshkit_raft_applied_index", "Index of the last Raft log entry that the node has applied."),
             gauge("meshkit_raft_snapshot_index", "Index of the last entry in the node's newest snapshot."),
             gauge("meshkit_raft_election_timeout_seconds", "Minimum election timeout."),
@@ -43,7 +45,9 @@ final class RaftFamilies {
                             "meshkit_raft_handovers_total",
                             "Times that the node has tried to give up the leadership for lack of progress.")
                     .fromRatis("replica.handovers"),
-            gauge("meshkit_raft_links", "Followers that the leader replicates to over a direct link (raft.links) instead of gRPC.")
+            gauge(
+                            "meshkit_raft_links",
+                            "Followers that the leader replicates to over a direct link (raft.links) instead of gRPC.")
                     .fromRatis("replica.links"),
             gauge("meshkit_raft_entries_in_flight_limit", "Log entries that the leader may replicate at the same time.")
                     .fromRatis("replica.entries_in_flight_limit"),
@@ -53,8 +57,7 @@ final class RaftFamilies {
                             "meshkit_raft_read_rounds_total",
                             "Rounds in which the node has confirmed its leadership for reads.")
                     .fromRatis("replica.read_rounds"),
-            counter(
-                            "meshkit_follower_read_rounds_total", "Read index requests that the node has sent to the leader.")
+            counter("meshkit_follower_read_rounds_total", "Read index requests that the node has sent to the leader.")
                     .withFormerName("meshkit_follower_read_rounds", Type.GAUGE, rounds -> rounds),
             counter("meshkit_raft_elections_total", "Elections that the node has started.")
                     .fromRatis("leader_election.electionCount"),
@@ -62,10 +65,11 @@ final class RaftFamilies {
                     .fromRatis("leader_election.timeoutCount"),
             counter("meshkit_raft_leadership_transfers_total", "Times that the node has transferred leadership.")
                     .fromRatis("leader_election.transferLeadershipCount"),
-            summary("meshkit_raft_election_duration_seconds", "Duration of the Raft elections that the node has started.")
-                    .fromRatis("leader_election.electionTime"),
             summary(
-                            "meshkit_raft_log_sync_duration_seconds", "Latency of fsync calls on the Raft log.")
+                            "meshkit_raft_election_duration_seconds",
+                            "Duration of the Raft elections that the node has started.")
+                    .fromRatis("leader_election.electionTime"),
+            summary("meshkit_raft_log_sync_duration_seconds", "Latency of fsync calls on the Raft log.")
                     .fromRatis("log_worker.syncTime"),
             summary("meshkit_raft_log_append_duration_seconds", "Time from appending a log entry until it is durable.")
                     .fromRatis("log_worker.appendEntryLatency"),

@@ -79,9 +79,10 @@ public record TlsControl(TlsWatcher watcher, InstantSource clock) {
             for (WatchedTls.Status item : statuses) {
                 if (item.problem() != null) {
                     throw RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "the certificates for " + item.name() + " were not reloaded, and those loaded at " + item.usedSince() + " stay in use: " + item.problem(),
-                "Fix the files and retry. GET " + PATH + " shows the certificates in use.");
+                            ErrorCode.PRECONDITION_FAILED,
+                            "the certificates for " + item.name() + " were not reloaded, and those loaded at "
+                                    + item.usedSince() + " stay in use: " + item.problem(),
+                            "Fix the files and retry. GET " + PATH + " shows the certificates in use.");
                 }
             }
         }

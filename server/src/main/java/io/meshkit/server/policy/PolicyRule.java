@@ -1,10 +1,8 @@
 package io.meshkit.server.policy;
 
 import com.google.protobuf.Struct;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.config.ConfigKind;
-import io.meshkit.domain.kernel.DocumentRules;
+import io.meshkit.domain.validation.DocumentRules;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.policy.Categories;
 import io.omnirelay.transport.policy.Finding;
@@ -14,7 +12,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Validates writes to the config document that holds the registry's transport policy, which restricts the transports

@@ -3,8 +3,6 @@ package io.meshkit.server.policy;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.server.rpc.TransportDiagnostics;
 import io.meshkit.v1.DowngradeCount;
 import io.meshkit.v1.DowngradeEvent;

@@ -103,7 +103,7 @@ public record NodeProbes(
         try {
             // Read all scalars as strings, which protobuf's JSON parser also accepts for numbers.
             boolean resolveNulls = false;
-tree = YamlReader.readValues(TextFiles.read(file), resolveNulls);
+            tree = YamlReader.readValues(TextFiles.read(file), resolveNulls);
         } catch (ExceededException e) {
             throw new IllegalArgumentException("the file exceeds a limit of the YAML parser: " + e.getMessage(), e);
         }

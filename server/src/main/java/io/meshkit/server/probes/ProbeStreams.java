@@ -2,7 +2,6 @@ package io.meshkit.server.probes;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
 import io.meshkit.probes.ProbeScheduler;
@@ -48,8 +47,7 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
 
     @Override
     public void close() {
-        subscribers.forEach(subscriber -> subscriber.fail(
-                NodeProbeErrors.shuttingDown()));
+        subscribers.forEach(subscriber -> subscriber.fail(NodeProbeErrors.shuttingDown()));
     }
 
     private final class Subscriber {

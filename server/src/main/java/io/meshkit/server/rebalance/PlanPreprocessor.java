@@ -38,9 +38,9 @@ public final class PlanPreprocessor {
         CreateRebalancePlanRequest planRequest = (CreateRebalancePlanRequest) request;
         if (planRequest.hasFound()) {
             throw invalid(
-                "found",
-                "the request must not set the field 'found', which the registry computes",
-                "Omit it. To specify your own moves, use the field 'moves'.");
+                    "found",
+                    "the request must not set the field 'found', which the registry computes",
+                    "Omit it. To specify your own moves, use the field 'moves'.");
         }
         try (StoreSnapshot view = replica.snapshot();
                 ReadHeap memory = new ReadHeap()) {

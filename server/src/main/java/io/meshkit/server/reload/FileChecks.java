@@ -1,6 +1,4 @@
 package io.meshkit.server.reload;
-import java.util.Set;
-import java.util.HashSet;
 
 import io.meshkit.server.access.AccessFile;
 import io.meshkit.server.bootstrap.Issuer;
@@ -21,8 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Validates the files and directories that a server configuration refers to (certificates, access file, keys, data and
@@ -35,7 +35,10 @@ import java.util.Objects;
 record FileChecks(List<String> problems, List<String> notices, Set<String> unusableTlsSettings) {
 
     /** Whether a certificate must chain to one of the CAs that the node itself trusts, as between members. */
-    private enum SignedBy { OWN_CA, ANY_CA }
+    private enum SignedBy {
+        OWN_CA,
+        ANY_CA
+    }
 
     /** Tries to use the certificates, and throws if they are unusable. */
     @FunctionalInterface
@@ -59,11 +62,11 @@ record FileChecks(List<String> problems, List<String> notices, Set<String> unusa
         try {
             // Load the certificates for replication between regions, only to validate them.
             LinkIdentity unused = LinkIdentity.load(config);
-} catch (ConfigException e) {
-checks.problems.addAll(e.problems());
-checks.unusableTlsSettings.add("replication");
-}
-try {
+        } catch (ConfigException e) {
+            checks.problems.addAll(e.problems());
+            checks.unusableTlsSettings.add("replication");
+        }
+        try {
             NodeProbes.check(config.probes());
         } catch (ConfigException e) {
             checks.problems.addAll(e.problems());
@@ -89,7 +92,7 @@ try {
                     .forEach(problem -> notices.add(setting + ": " + problem));
         } catch (IOException | IllegalArgumentException e) {
             problems.add(setting + ": " + FileProblem.describe(e));
-unusableTlsSettings.add(setting);
+            unusableTlsSettings.add(setting);
         }
     }
 
@@ -99,7 +102,7 @@ unusableTlsSettings.add(setting);
                     && config.initialState() == ServerConfig.InitialState.NEW) {
                 notices.add("access.file: " + config.accessFile()
                         + " lists no administrator; add a principal with the scope mesh.admin,"
-                                + " or a new registry will be unusable");
+                        + " or a new registry will be unusable");
             }
         } catch (ConfigException e) {
             problems.addAll(e.problems());

@@ -1,5 +1,4 @@
 package io.meshkit.server.reload;
-import java.util.Set;
 
 import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
@@ -9,7 +8,7 @@ import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.ClientCertificates;
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TlsMaterial;
-import io.omnirelay.transport.internal.PemTexts;
+import io.omnirelay.transport.internal.tls.PemTexts;
 import io.omnirelay.transport.tls.Handshakes;
 import io.omnirelay.transport.tls.ListenerTls;
 import io.omnirelay.transport.tls.PemMaterial;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import javax.net.ssl.SSLException;
 
 /**

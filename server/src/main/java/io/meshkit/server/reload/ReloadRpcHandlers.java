@@ -49,9 +49,10 @@ public final class ReloadRpcHandlers {
         Reload reload = reloader.reload(principalName);
         if (reload.refused()) {
             throw RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "the settings of " + node + " were not reloaded, and the previous ones stay in use: " + String.join("; ", reload.problems()),
-                "Fix the file and retry. To check it first, run: omnirelay server run --check --config FILE");
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the settings of " + node + " were not reloaded, and the previous ones stay in use: "
+                            + String.join("; ", reload.problems()),
+                    "Fix the file and retry. To check it first, run: omnirelay server run --check --config FILE");
         }
         return ReloadSettingsResponse.newBuilder()
                 .setNode(node)

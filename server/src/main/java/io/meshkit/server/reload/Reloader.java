@@ -134,7 +134,9 @@ public final class Reloader implements AutoCloseable {
     private void recordOutcome(Reload reload) {
         if (reload.refused()) {
             refusedCount++;
-            LOG.error("Failed to reload the settings; the previous ones stay in use: {}", String.join("; ", reload.problems()));
+            LOG.error(
+                    "Failed to reload the settings; the previous ones stay in use: {}",
+                    String.join("; ", reload.problems()));
         } else {
             appliedCount++;
             LOG.info(

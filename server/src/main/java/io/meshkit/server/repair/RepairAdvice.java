@@ -1,8 +1,8 @@
 package io.meshkit.server.repair;
 
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.identity.DamagedCopies;
+import io.meshkit.raft.identity.LostData;
 import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,11 +57,13 @@ public record RepairAdvice(ReplicaConfig config, LongSupplier storeFreeBytesMin)
             if (LostData.hasCompleteLog(config)) {
                 return "move " + config.storeDirectory()
                         + " out of the data directory and start the node:"
-                                + " it rebuilds the store from its Raft log, and loses nothing.";
+                        + " it rebuilds the store from its Raft log, and loses nothing.";
             }
         } catch (IOException e) {
-            LOG.warn("Failed to check whether the Raft log is complete;"
-                    + " assuming that the store cannot be rebuilt from it", e);
+            LOG.warn(
+                    "Failed to check whether the Raft log is complete;"
+                            + " assuming that the store cannot be rebuilt from it",
+                    e);
         }
         return FROM_BACKUP;
     }

@@ -1,9 +1,9 @@
 package io.meshkit.server.replication;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.BlockingWatch;
 import io.meshkit.client.WatchSignal;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.replication.BackfillDiff;
 import io.meshkit.server.rpc.leader.LeaderLog;
 import io.meshkit.storage.StoreSnapshot;
@@ -103,6 +103,7 @@ final class Backfill implements AutoCloseable {
         proposeAndWait(window, newRequest().setBegin(replication));
         DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
         BackfillDiff diff = new BackfillDiff(
+                RecordKinds.CATALOG,
                 replication.getScope(),
                 Stream.generate(() -> read(in)).limit(recordCount).iterator());
         for (List<CopiedRecord> batch = readNext(diff, log); !batch.isEmpty(); batch = readNext(diff, log)) {

@@ -99,9 +99,13 @@ final class ChangeFeed implements AutoCloseable {
             return;
         }
         metrics.failures().inc();
-        String problem = "failed to replicate changes from region " + source.region().getName() + ": " + RegionLink.describe(e);
+        String problem =
+                "failed to replicate changes from region " + source.region().getName() + ": " + RegionLink.describe(e);
         if (retryMs < RETRY_MS_MAX) {
-            LOG.warn("Failed to replicate changes from region {}; will retry: {}", source.region().getName(), Redaction.describe(e));
+            LOG.warn(
+                    "Failed to replicate changes from region {}; will retry: {}",
+                    source.region().getName(),
+                    Redaction.describe(e));
         }
         regions.setFeedProblem(problem);
         retryMs = Math.min(RETRY_MS_MAX, retryMs * 2);

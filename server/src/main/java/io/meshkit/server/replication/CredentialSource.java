@@ -1,8 +1,6 @@
 package io.meshkit.server.replication;
 
 import com.google.protobuf.ByteString;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.TokenKind;

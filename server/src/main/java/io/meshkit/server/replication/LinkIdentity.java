@@ -1,22 +1,18 @@
 package io.meshkit.server.replication;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.RetryPolicy;
 import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.v1.Region;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
-import io.omnirelay.transport.internal.PemTexts;
 import io.omnirelay.transport.internal.TextFiles;
+import io.omnirelay.transport.internal.tls.PemTexts;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package io.meshkit.server.replication;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.kernel.Topology;

@@ -1,11 +1,12 @@
 package io.meshkit.server.replication;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.FileProblem;
 import io.meshkit.v1.Region;
-import java.util.List;
 import io.meshkit.v1.RegionState;
+import java.util.List;
 
 /** Creates the errors of replication between regions. */
 final class ReplicationErrors {
@@ -14,8 +15,7 @@ final class ReplicationErrors {
     // Links to other regions
 
     static ConfigException certificateUnusable(Exception cause) {
-        return new ConfigException(List.of(
-                "replication: " + FileProblem.describe(cause)));
+        return new ConfigException(List.of("replication: " + FileProblem.describe(cause)));
     }
 
     static RegistryException noCertificate() {
@@ -35,7 +35,8 @@ final class ReplicationErrors {
     static RegistryException wrongQuorum(Region region, String actualId) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "expected quorum " + region.getQuorumId() + " at the address of region " + region.getName() + ", but found quorum " + actualId,
+                "expected quorum " + region.getQuorumId() + " at the address of region " + region.getName()
+                        + ", but found quorum " + actualId,
                 "Add the region again with the correct node addresses.");
     }
 
@@ -50,9 +51,7 @@ final class ReplicationErrors {
 
     static RegistryException sourceIncomplete() {
         return RegistryException.of(
-                ErrorCode.NO_QUORUM,
-                "the source region does not have a complete copy of the records",
-                "");
+                ErrorCode.NO_QUORUM, "the source region does not have a complete copy of the records", "");
     }
 
     static RegistryException copyInterrupted(long recordCount) {
@@ -65,14 +64,17 @@ final class ReplicationErrors {
     static RegistryException sourceIsNewer(RegionState local, RegionState source) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the source region is at feature level " + source.getFeatureLevel() + ", but this region is at level " + local.getFeatureLevel(),
+                "the source region is at feature level " + source.getFeatureLevel() + ", but this region is at level "
+                        + local.getFeatureLevel(),
                 "Upgrade this region's members, then run: omnirelay quorum upgrade finalize");
     }
 
     static RegistryException sourceIsBehind(RegionState local, RegionState source) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the source region has fewer changes than this region (" + source.getPosition().getSequence() + " and " + local.getPosition().getSequence() + ")",
+                "the source region has fewer changes than this region ("
+                        + source.getPosition().getSequence() + " and "
+                        + local.getPosition().getSequence() + ")",
                 "If the source has lost data, fence it, and promote this region with --force.");
     }
 

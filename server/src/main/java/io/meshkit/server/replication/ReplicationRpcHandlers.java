@@ -1,14 +1,13 @@
 package io.meshkit.server.replication;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.access.AccessResolver;
+import io.meshkit.domain.FeatureGatedFields;
 import io.meshkit.domain.bootstrap.CertificateKind;
-import io.meshkit.domain.kernel.FeatureGatedFields;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.Replica;
@@ -136,7 +135,7 @@ public record ReplicationRpcHandlers(
 
     private static boolean isNodeOfRegion(Region region, Principal principal) {
         return region.getPrincipal().equals(principal.name())
-                && principal.method().equals(AccessResolver.MTLS_METHOD);
+                && principal.method().equals(Caller.MTLS_METHOD);
     }
 
     private GetReplicationStatusResponse status(Deadline deadline) {
@@ -179,8 +178,8 @@ public record ReplicationRpcHandlers(
         RegionState localState = regions.localState(view);
         return disk.isLow()
                 ? localState.toBuilder()
-                        .setTrouble(
-                                "the disk of " + replica.self().value() + " in " + localState.getRegion() + " is low on space")
+                        .setTrouble("the disk of " + replica.self().value() + " in " + localState.getRegion()
+                                + " is low on space")
                         .build()
                 : localState;
     }

@@ -173,9 +173,7 @@ public final class LeaderReports {
         LeaderTerm leaderTerm = currentTerm();
         if (leaderTerm == null) {
             throw RegistryException.of(
-                ErrorCode.NO_LEADER,
-                replica.self() + " is not the leader",
-                "Retry in a moment.");
+                    ErrorCode.NO_LEADER, replica.self() + " is not the leader", "Retry in a moment.");
         }
         return leaderTerm;
     }

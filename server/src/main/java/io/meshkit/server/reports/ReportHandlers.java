@@ -5,7 +5,7 @@ import static io.meshkit.domain.config.ConfigKind.CONFIG;
 import io.meshkit.api.ConfigReportLimits;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.internal.v1.ReadReportsRequest;

@@ -1,14 +1,9 @@
 package io.meshkit.server.rpc;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.NameSuggester;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.Principal;

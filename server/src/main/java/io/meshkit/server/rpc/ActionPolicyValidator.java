@@ -1,9 +1,7 @@
 package io.meshkit.server.rpc;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Message;
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
 import io.meshkit.server.rpc.RequestPreprocessors.Preprocessor;
@@ -11,7 +9,6 @@ import io.meshkit.v1.PutActionPolicyRequest;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * Validates an action policy (a rule that requires a reason, a ticket or an approval for certain mutations) before it

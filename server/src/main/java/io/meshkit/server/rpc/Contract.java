@@ -2,7 +2,7 @@ package io.meshkit.server.rpc;
 
 import io.grpc.ServiceDescriptor;
 import io.meshkit.api.RegistryServices;
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.omnirelay.mesh.control.v1.ControlRestGrpc;
 import io.omnirelay.mesh.control.v1.LeadershipControlServiceGrpc;

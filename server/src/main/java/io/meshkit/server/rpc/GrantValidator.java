@@ -1,12 +1,9 @@
 package io.meshkit.server.rpc;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Message;
-import io.meshkit.api.NameSuggester;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;

@@ -1,14 +1,10 @@
 package io.meshkit.server.rpc;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.raft.DiskReport;
+import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
-import io.meshkit.raft.health.DiskReport;
-import io.meshkit.raft.health.DiskStatus;
-import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.GetQuorumStatusResponse;

@@ -1,7 +1,5 @@
 package io.meshkit.server.rpc;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.query.ReadMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -25,9 +23,7 @@ public final class ReadHeap implements ReadMemory, AutoCloseable {
         if (addedBytes == 0 || SHARED_BYTES.addAndGet(addedBytes) <= BYTES_MAX || bytes < 0) {
             return;
         }
-        throw heldBytes > BYTES_MAX
-                ? RpcErrors.readTooLarge(BYTES_MAX)
-                : RpcErrors.readMemoryExhausted(BYTES_MAX);
+        throw heldBytes > BYTES_MAX ? RpcErrors.readTooLarge(BYTES_MAX) : RpcErrors.readMemoryExhausted(BYTES_MAX);
     }
 
     private static long counted(long bytes) {

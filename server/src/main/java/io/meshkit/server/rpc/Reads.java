@@ -1,15 +1,12 @@
 package io.meshkit.server.rpc;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Queries;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.query.QueryResult;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.ReadAuthorizer;
@@ -236,8 +233,7 @@ public final class Reads {
             case READ_LEVEL_LOCAL -> {
                 // The local state is always sufficient.
             }
-            case READ_LEVEL_UNSPECIFIED, UNRECOGNIZED ->
-                throw RpcErrors.unknownReadLevel();
+            case READ_LEVEL_UNSPECIFIED, UNRECOGNIZED -> throw RpcErrors.unknownReadLevel();
         }
     }
 

@@ -1,7 +1,5 @@
 package io.meshkit.server.rpc;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.access.Principal;

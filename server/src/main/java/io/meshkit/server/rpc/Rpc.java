@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.options.Annotations;
@@ -100,9 +100,9 @@ public record Rpc(MethodDescriptor<Message, Message> method, VerbRule rule, Mess
     }
 
     /** Returns the rule by which callers are authorized. */
-    public io.meshkit.domain.access.RpcRule access() {
+    public io.meshkit.domain.rpc.RpcRule access() {
         // "self" marks an RPC that every authenticated caller may use.
-        return new io.meshkit.domain.access.RpcRule(name(), scope(), kind(), rule.getSelf());
+        return new io.meshkit.domain.rpc.RpcRule(name(), scope(), kind(), rule.getSelf());
     }
 
     public VerbKind kind() {

@@ -1,18 +1,20 @@
 package io.meshkit.server.rpc;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.meshkit.domain.access.RpcRule;
-import io.meshkit.v1.ErrorDetail;
-import java.util.List;
-import io.meshkit.options.Scope;
+
 import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-import java.util.stream.Collectors;
+
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.NameSuggester;
-import java.util.SortedSet;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.options.Scope;
+import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.health.DiskReport;
 import io.meshkit.server.disk.DiskReports;
+import io.meshkit.v1.ErrorDetail;
 import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
 
 /** Creates the errors that a node returns for a client's request without involving the state machine. */
 final class RpcErrors {
@@ -25,9 +27,9 @@ final class RpcErrors {
     /** Returns the error for a call whose deadline passed while it was queued. Such a call is not executed. */
     static RegistryException expiredInQueue() {
         return new RegistryException(RegistryException.detail(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "the deadline passed before the node could begin to process the request",
-                "Retry with a longer timeout.")
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the deadline passed before the node could begin to process the request",
+                        "Retry with a longer timeout.")
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)
                 .build());
     }
@@ -42,24 +44,23 @@ final class RpcErrors {
     static RegistryException readTooLarge(long bytesMax) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the request needs to load more than " + (bytesMax >> 20) + " MiB of records, a sixth of this node's heap",
+                "the request needs to load more than " + (bytesMax >> 20)
+                        + " MiB of records, a sixth of this node's heap",
                 "Use a paged list, remove or shrink some of these records, or increase the heap.");
     }
 
     static RegistryException readMemoryExhausted(long bytesMax) {
         return RegistryException.of(
                 ErrorCode.OVERLOADED,
-                "concurrent large reads have reached their memory limit of " + (bytesMax >> 20) + " MiB, a sixth of this node's heap",
+                "concurrent large reads have reached their memory limit of " + (bytesMax >> 20)
+                        + " MiB, a sixth of this node's heap",
                 "Retry later.");
     }
 
     // Read consistency
 
     static RegistryException unknownReadLevel() {
-        return invalid(
-                "read.level",
-                "unknown read level",
-                "Use LINEARIZABLE, AT_LEAST, BOUNDED or LOCAL.");
+        return invalid("read.level", "unknown read level", "Use LINEARIZABLE, AT_LEAST, BOUNDED or LOCAL.");
     }
 
     static RegistryException negativeMinRevision(long revision) {
@@ -116,10 +117,7 @@ final class RpcErrors {
     }
 
     static RegistryException unknownRpc(String field, String rpc, Collection<String> knownRpcs) {
-        return invalid(
-                field,
-                "unknown RPC " + truncate(rpc),
-                suggestRpc(rpc, knownRpcs));
+        return invalid(field, "unknown RPC " + truncate(rpc), suggestRpc(rpc, knownRpcs));
     }
 
     static RegistryException rpcOutsideScope(String field, Scope scope, String rpc, Scope required) {
@@ -132,38 +130,37 @@ final class RpcErrors {
     static RegistryException bindingMatchesNothing(String field, List<String> rpcNames, String attribute) {
         return invalid(
                 field,
-                field + " would match nothing, because the records of " + String.join(", ", rpcNames) + " have no " + attribute,
+                field + " would match nothing, because the records of " + String.join(", ", rpcNames) + " have no "
+                        + attribute,
                 "Restrict the binding in another way, for example by labels, or set force if this is intended.");
     }
 
     static RegistryException notMutation(int index, String rpcName, SortedSet<String> mutations) {
         return invalid(
                 "actionPolicy.verbs[" + index + "]",
-                Contract.rpcs().stream().anyMatch(rpc -> rpc.name().equals(rpcName)) ? rpcName + " is not a mutation of records, so policies do not apply to it" : "unknown mutation " + truncate(rpcName),
+                Contract.rpcs().stream().anyMatch(rpc -> rpc.name().equals(rpcName))
+                        ? rpcName + " is not a mutation of records, so policies do not apply to it"
+                        : "unknown mutation " + truncate(rpcName),
                 suggestMutations(rpcName, mutations));
     }
 
     // Leadership transfer
 
     static RegistryException notLeader(NodeId self) {
-        return RegistryException.of(
-                ErrorCode.NO_LEADER,
-                self + " is not the leader",
-                "Retry on the leader.");
+        return RegistryException.of(ErrorCode.NO_LEADER, self + " is not the leader", "Retry on the leader.");
     }
 
     static RegistryException targetUnhealthy(NodeId target, DiskReport report) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                report.state() == DiskReport.State.HEALTHY ? target + " recently stepped down as the leader, because it could not replicate its log" : DiskReports.describe(target, report),
+                report.state() == DiskReport.State.HEALTHY
+                        ? target + " recently stepped down as the leader, because it could not replicate its log"
+                        : DiskReports.describe(target, report),
                 "Choose another member, or wait until this one has recovered.");
     }
 
     static RegistryException targetNotVoter(String name, List<NodeId> voters) {
-        return invalid(
-                "node",
-                name + " is not a voting member",
-                "Specify one of " + voters + ".");
+        return invalid("node", name + " is not a voting member", "Specify one of " + voters + ".");
     }
 
     static RegistryException noSuccessor() {
@@ -174,10 +171,18 @@ final class RpcErrors {
     }
 
     private static String suggestRpc(String name, Collection<String> knownRpcs) {
-        return NameSuggester.closest(name, knownRpcs).map(suggestion -> "Did you mean " + suggestion + "?").orElse("Use an RPC name from the API reference, for example CordonPeer.");
+        return NameSuggester.closest(name, knownRpcs)
+                .map(suggestion -> "Did you mean " + suggestion + "?")
+                .orElse("Use an RPC name from the API reference, for example CordonPeer.");
     }
 
-    private static String suggestMutations(String name, SortedSet<String> mutations) { String prefix = name.substring(0, Math.min(3, name.length())); String similarNames = mutations.stream().filter(rpc -> rpc.startsWith(prefix)).collect(Collectors.joining(", ")); return "Use an RPC name from the API reference, for example " + (similarNames.isEmpty() ? "DrainPeer" : similarNames) + "."; }
+    private static String suggestMutations(String name, SortedSet<String> mutations) {
+        String prefix = name.substring(0, Math.min(3, name.length()));
+        String similarNames =
+                mutations.stream().filter(rpc -> rpc.startsWith(prefix)).collect(Collectors.joining(", "));
+        return "Use an RPC name from the API reference, for example "
+                + (similarNames.isEmpty() ? "DrainPeer" : similarNames) + ".";
+    }
 
     private static String truncate(String name) {
         return name.length() > NAME_CHARS_MAX ? name.substring(0, NAME_CHARS_MAX) + "…" : name;

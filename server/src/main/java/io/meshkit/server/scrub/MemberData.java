@@ -1,8 +1,8 @@
 package io.meshkit.server.scrub;
 
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.identity.LostData;
 import io.meshkit.raft.log.LogCoverage;
 import io.meshkit.raft.log.LogVerifier;
 import io.meshkit.storage.DurableFiles;
@@ -48,7 +48,10 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
         try {
             DurableFiles.replace(file(), Instant.ofEpochMilli(timeMs) + "\n");
         } catch (IOException e) {
-            LOG.warn("Failed to record the time of the scrub in {}; the node will scrub again after its next start", file(), e);
+            LOG.warn(
+                    "Failed to record the time of the scrub in {}; the node will scrub again after its next start",
+                    file(),
+                    e);
         }
     }
 
@@ -57,8 +60,11 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
         try {
             Files.deleteIfExists(dataDirectory.resolve(LAST_SCRUB_FILE));
         } catch (IOException e) {
-            LOG.warn("Failed to reset the time of the last scrub in {};"
-                    + " the node may not verify its checksums right after its next start", dataDirectory, e);
+            LOG.warn(
+                    "Failed to reset the time of the last scrub in {};"
+                            + " the node may not verify its checksums right after its next start",
+                    dataDirectory,
+                    e);
         }
     }
 

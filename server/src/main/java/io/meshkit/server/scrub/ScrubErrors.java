@@ -1,4 +1,5 @@
 package io.meshkit.server.scrub;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;

@@ -1,7 +1,5 @@
 package io.meshkit.server.scrub;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.GetScrubRequest;

@@ -4,7 +4,6 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
@@ -181,7 +180,11 @@ public final class Scrubber implements AutoCloseable {
                     .orElseGet(() -> Scrub.newBuilder().setState(State.FAILED).setProblem(e.toString()));
             // Publish the result first, so that a waiting caller gets it before the node stops serving.
             if (publishResult(result)) {
-                damage.ifPresentOrElse(fatalHandler::corrupted, () -> LOG.warn("Failed to complete the scrub (checksum verification) of this node's data; will retry", e));
+                damage.ifPresentOrElse(
+                        fatalHandler::corrupted,
+                        () -> LOG.warn(
+                                "Failed to complete the scrub (checksum verification) of this node's data; will retry",
+                                e));
             }
         }
     }

@@ -85,12 +85,11 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
     private long majoritySystemTime() {
         ClockReadings readings = clocks.read();
         return readings.majoritySystemTime()
-                .orElseThrow(
-                        () -> RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "no majority of the members reports the same system time",
-                "Correct their clocks, and start or upgrade the members that do not answer. To find them,"
-                        + " run: omnirelay doctor"));
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "no majority of the members reports the same system time",
+                        "Correct their clocks, and start or upgrade the members that do not answer. To find them,"
+                                + " run: omnirelay doctor"));
     }
 
     private void rewind(MutationOptions callerOptions, String principal, Deadline deadline) {

@@ -159,7 +159,9 @@ public final class ClockWatch implements AutoCloseable {
         if (!CheckedClock.agree(offsetMs, reportedOffsetMs)) {
             reportedOffsetMs = offsetMs;
             ClockWarnings.systemClockWarning(clocks.self().value(), offsetMs)
-                    .ifPresentOrElse(warning -> LOG.warn("Clock skew detected: {}", warning), () -> LOG.info("This node follows its system clock again"));
+                    .ifPresentOrElse(
+                            warning -> LOG.warn("Clock skew detected: {}", warning),
+                            () -> LOG.info("This node follows its system clock again"));
         }
     }
 

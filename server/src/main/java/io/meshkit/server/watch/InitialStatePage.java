@@ -52,7 +52,8 @@ final class InitialStatePage {
     EncodedMessage message(long revision) {
         WatchResponse head = WatchResponse.newBuilder().setRevision(revision).build();
         // Concatenated protobuf messages parse as one merged message.
-        return new EncodedMessage(List.of(head.toByteArray(), encoded), () -> List.of(json(revision)), NO_RESUME_TOKEN, EVENT_NAME);
+        return new EncodedMessage(
+                List.of(head.toByteArray(), encoded), () -> List.of(json(revision)), NO_RESUME_TOKEN, EVENT_NAME);
     }
 
     private byte[] json(long revision) {

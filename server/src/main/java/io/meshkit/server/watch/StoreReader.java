@@ -1,8 +1,8 @@
 package io.meshkit.server.watch;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.watch.InitialState;
@@ -107,6 +107,7 @@ final class StoreReader {
         // An older state is rebuilt by undoing later revisions. The predicate skips those that cannot affect this
         // watch, which is far cheaper.
         switch (HistoricalView.selectionAt(
+                RecordKinds.CATALOG,
                 snapshot,
                 unchanged ? newestRevision : revision,
                 laterRevision -> feed.mayConcern(laterRevision, filter))) {

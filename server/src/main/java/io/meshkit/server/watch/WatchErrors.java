@@ -1,5 +1,7 @@
 package io.meshkit.server.watch;
+
 import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 
@@ -18,9 +20,10 @@ final class WatchErrors {
 
     static RegistryException compacted(long nextRevision, long oldestRevision, long newestRevision) {
         return new RegistryException(RegistryException.detail(
-                ErrorCode.COMPACTED,
-                "revision " + nextRevision + " has been compacted; the oldest available revision is " + oldestRevision,
-                "Restart the watch from the initial state.")
+                        ErrorCode.COMPACTED,
+                        "revision " + nextRevision + " has been compacted; the oldest available revision is "
+                                + oldestRevision,
+                        "Restart the watch from the initial state.")
                 .setCurrentRevision(newestRevision)
                 .setLowWatermarkRevision(oldestRevision)
                 .build());
@@ -50,18 +53,11 @@ final class WatchErrors {
     // State of the node
 
     static RegistryException quorumInitializing() {
-        return RegistryException.of(
-                ErrorCode.NO_LEADER,
-                "the quorum is still initializing",
-                "Retry in a moment.");
+        return RegistryException.of(ErrorCode.NO_LEADER, "the quorum is still initializing", "Retry in a moment.");
     }
 
     static RegistryException interrupted(InterruptedException cause) {
-        return RegistryException.of(
-                ErrorCode.NO_LEADER,
-                "this node is shutting down",
-                "Retry on another node.",
-                cause);
+        return RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "Retry on another node.", cause);
     }
 
     static RegistryException shuttingDown() {

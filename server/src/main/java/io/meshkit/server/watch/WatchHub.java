@@ -1,6 +1,5 @@
 package io.meshkit.server.watch;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
@@ -71,11 +70,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
                 new Feed(initialLimits.bufferRevisionsMax(), () -> limits.get().bufferBytesMax());
         int readsMax = initialLimits.catchUpsMax();
         int readsPerClientMax = readsMax;
-        this.reader = new StoreReader(
-                replica,
-                feed,
-                metrics,
-                TurnQueue.withoutRefusals(readsMax, readsPerClientMax));
+        this.reader = new StoreReader(replica, feed, metrics, TurnQueue.withoutRefusals(readsMax, readsPerClientMax));
         for (int i = 0; i < DISPATCHERS; i++) {
             dispatchers.add(new WatchDispatcher(this, i));
         }

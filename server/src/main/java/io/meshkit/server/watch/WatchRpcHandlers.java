@@ -10,7 +10,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.ReadAuthorizer;
@@ -136,7 +136,10 @@ public final class WatchRpcHandlers {
         public void onHalfClose() {
             Message watchRequest = request;
             if (watchRequest == null) {
-                call.close(Status.INVALID_ARGUMENT.withDescription("the client closed the watch stream without sending a request"), new Metadata());
+                call.close(
+                        Status.INVALID_ARGUMENT.withDescription(
+                                "the client closed the watch stream without sending a request"),
+                        new Metadata());
                 return;
             }
             try {

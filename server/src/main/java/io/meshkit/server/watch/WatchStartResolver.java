@@ -1,17 +1,14 @@
 package io.meshkit.server.watch;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.rows.PositionTokens.Purpose;
 import io.meshkit.domain.rows.PositionTokens.Verification;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.watch.WatchFilter;
 import io.meshkit.raft.Replica;
@@ -173,12 +170,9 @@ record WatchStartResolver(Replica replica, Reads reads, ReadAuthorizer authorize
     private static long revisionOfToken(Verification opened) {
         return switch (opened) {
             case Verification.Valid valid -> valid.revision();
-            case Verification.Forged forged ->
-                throw WatchErrors.forgedToken();
-            case Verification.OtherQuorum foreign ->
-                throw WatchErrors.tokenOfOtherQuorum();
-            case Verification.OtherRequest other ->
-                throw WatchErrors.tokenOfOtherFilter();
+            case Verification.Forged forged -> throw WatchErrors.forgedToken();
+            case Verification.OtherQuorum foreign -> throw WatchErrors.tokenOfOtherQuorum();
+            case Verification.OtherRequest other -> throw WatchErrors.tokenOfOtherFilter();
         };
     }
 

@@ -1,6 +1,5 @@
 package io.meshkit.server.watch;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.rows.PositionTokens.Purpose;

@@ -1,10 +1,10 @@
 package io.meshkit.server.wiring;
-import java.util.function.BooleanSupplier;
 
 import io.meshkit.server.access.DenialRecorder;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.AccessRpcHandlers;
 import io.meshkit.server.rpc.ActionPolicyValidator;
+import java.util.function.BooleanSupplier;
 
 /**
  * Wires the access-control parts of the client API when a node starts: the {@code CanI} RPC, the validation of action

@@ -33,7 +33,9 @@ final class AuthenticationProviders {
         AccessState access = clients.access();
         TokenUses tokenUses = new TokenUses(node.clock()::nanos, node.clock()::millis);
         node.shutdownStack()
-                .add("token usage recorder", TokenUseRecorder.start(tokenUses, nodeServices.replica(), nodeServices::submit));
+                .add(
+                        "token usage recorder",
+                        TokenUseRecorder.start(tokenUses, nodeServices.replica(), nodeServices::submit));
         Optional<JwtKeys> jwtKeys = jwtKeys(node);
         List<AuthenticationProvider> providers = new ArrayList<>();
         jwtKeys.ifPresent(keys -> providers.add(new JwtProvider(

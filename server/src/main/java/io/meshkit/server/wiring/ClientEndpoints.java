@@ -136,7 +136,9 @@ final class ClientEndpoints implements AutoCloseable {
     public void close() throws InterruptedException {
         Duration shutdownTimeout = Duration.ofMillis(shutdownTimeoutMs.getAsLong());
         if (!server.shutdown(shutdownTimeout)) {
-            LOG.warn("Cancelled the calls that were still running after the shutdown timeout of {} ms", shutdownTimeout.toMillis());
+            LOG.warn(
+                    "Cancelled the calls that were still running after the shutdown timeout of {} ms",
+                    shutdownTimeout.toMillis());
         }
     }
 }

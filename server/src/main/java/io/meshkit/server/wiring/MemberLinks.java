@@ -34,7 +34,8 @@ public record MemberLinks(
     public static MemberLinks open(NodeContext node) throws IOException {
         ServerConfig config = node.config();
         // A chaos experiment's fault can make the check drop messages.
-        MemberRevocationCheck revocationCheck = new MemberRevocationCheck(config.memberSpiffeIdPrefix(), node.activeFault());
+        MemberRevocationCheck revocationCheck =
+                new MemberRevocationCheck(config.memberSpiffeIdPrefix(), node.activeFault());
         MemberTls tls = MemberTls.open(config, revocationCheck);
         MemberDirectory directory = new MemberDirectory(config);
         MemberChannels channels =

@@ -1,11 +1,11 @@
 package io.meshkit.server.wiring;
-import java.util.function.Supplier;
-import java.util.function.Consumer;
 
 import io.meshkit.server.observe.Logging;
 import io.meshkit.server.observe.TlsControl;
 import io.meshkit.server.reload.ReloadRpcHandlers;
 import io.meshkit.server.reload.Reloader;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Wires configuration reloading when a node starts. It makes the {@link Reloader}, which applies changed settings to

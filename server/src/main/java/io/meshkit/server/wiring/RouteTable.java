@@ -1,6 +1,6 @@
 package io.meshkit.server.wiring;
 
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.server.admission.CallKind;

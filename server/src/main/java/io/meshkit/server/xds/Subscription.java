@@ -3,8 +3,6 @@ package io.meshkit.server.xds;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Sets;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,4 +1,5 @@
 package io.meshkit.server.xds;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 
@@ -16,7 +17,8 @@ final class XdsErrors {
     static RegistryException subscriptionTooLarge(int namesMax, int lengthMax) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the subscription exceeds the limit of " + namesMax + " resources per type, or of " + lengthMax + " characters per resource name",
+                "the subscription exceeds the limit of " + namesMax + " resources per type, or of " + lengthMax
+                        + " characters per resource name",
                 "Subscribe to fewer resources, or use shorter names.");
     }
 
@@ -28,9 +30,6 @@ final class XdsErrors {
     }
 
     static RegistryException shuttingDown() {
-        return RegistryException.of(
-                ErrorCode.NO_LEADER,
-                "this node is shutting down",
-                "Connect to another node.");
+        return RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "Connect to another node.");
     }
 }

@@ -4,7 +4,6 @@ import com.google.common.base.Ascii;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.services.Location;
 import io.meshkit.server.admission.Permit;
@@ -88,8 +87,11 @@ final class XdsStream implements StreamObserver<byte[]> {
                 service.metrics().recordRejected(type);
                 if (isFirst) {
                     // The reason is not logged, because it may quote the resource. "mesh services status" shows it.
-                    LOG.warn("The xDS client {} rejected (NACK) an update of its {}. For the reason, run:"
-                            + " omnirelay mesh services status", clientName, type.label());
+                    LOG.warn(
+                            "The xDS client {} rejected (NACK) an update of its {}. For the reason, run:"
+                                    + " omnirelay mesh services status",
+                            clientName,
+                            type.label());
                 }
             }
             // Applies the request's resource names to the subscription.

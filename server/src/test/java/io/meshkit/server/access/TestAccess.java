@@ -2,7 +2,7 @@ package io.meshkit.server.access;
 
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.domain.access.Grants;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.clock.NodeClock;

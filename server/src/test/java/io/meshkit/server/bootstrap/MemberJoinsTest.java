@@ -9,7 +9,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;

@@ -164,8 +164,8 @@ class ServerConfigTest {
         for (long outside : List.of(setting.min() - 1, setting.max() + 1)) {
             assertThat(problems(setting.key() + "=" + outside))
                     .as("%s = %d", setting.key(), outside)
-                    .anyMatch(
-                            problem -> problem.startsWith("--set: " + setting.key()) && problem.contains("not between"));
+                    .anyMatch(problem ->
+                            problem.startsWith("--set: " + setting.key()) && problem.contains("not between"));
         }
     }
 

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.server.rpc.FakeReplica;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.Credential;

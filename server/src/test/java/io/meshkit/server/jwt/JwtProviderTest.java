@@ -21,7 +21,7 @@ import com.nimbusds.jwt.SignedJWT;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.access.RpcRule;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.server.access.AccessState;
@@ -236,7 +236,9 @@ class JwtProviderTest {
                         "has expired"),
                 Arguments.of("no expiry", ISSUER.token(c -> c.expirationTime(null)), "has no expiration time"),
                 Arguments.of(
-                        "expiry that overflows", ISSUER.token(c -> c.claim("exp", Long.MIN_VALUE / 1_000)), "has expired|no expiration"),
+                        "expiry that overflows",
+                        ISSUER.token(c -> c.claim("exp", Long.MIN_VALUE / 1_000)),
+                        "has expired|no expiration"),
                 Arguments.of(
                         "not yet valid",
                         ISSUER.token(c -> c.notBeforeTime(new Date(Issuer.NOW_MS + SKEW_MS + 1_000))),
@@ -310,8 +312,12 @@ class JwtProviderTest {
                 Arguments.of("wrong issuer", ISSUER.token(c -> c.issuer(Issuer.NAME + "/")), "another issuer"),
                 Arguments.of("no issuer", ISSUER.token(c -> c.issuer(null)), "another issuer"),
                 Arguments.of("no subject", ISSUER.token(c -> c.subject(null)), "not a valid principal"),
-                Arguments.of("subject with spaces", ISSUER.token(c -> c.subject("alice root")), "not a valid principal"),
-                Arguments.of("subject that is no text", ISSUER.token(c -> c.claim("sub", Map.of("a", "b"))), "not a valid principal|not a well-formed"),
+                Arguments.of(
+                        "subject with spaces", ISSUER.token(c -> c.subject("alice root")), "not a valid principal"),
+                Arguments.of(
+                        "subject that is no text",
+                        ISSUER.token(c -> c.claim("sub", Map.of("a", "b"))),
+                        "not a valid principal|not a well-formed"),
                 Arguments.of(
                         "subject that is too long",
                         ISSUER.token(c -> c.subject("a".repeat(256))),

@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import io.grpc.Context;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.TestAccess;

@@ -71,7 +71,7 @@ class StartSequenceTest {
                     throw new IllegalArgumentException("port 9440 is taken");
                 }))
                 .isInstanceOf(StartupException.class)
-                .hasMessage("port 9440 is taken (See the node's log for details.)");
+                .hasMessage("port 9440 is taken. See the node's log for details.");
         assertThat(start.failure()).hasValue("step 'client ports' failed after 12 ms");
     }
 

@@ -66,10 +66,10 @@ class PolicyRuleTest {
         assertThat(outcome.getRejection().getCode()).isEqualTo("INVALID_REQUEST");
         assertThat(outcome.getRejection().getField()).isEqualTo("patch");
         assertThat(outcome.getRejection().getMessage())
-                .contains("x: no such member")
+                .contains("x: unknown field")
                 .contains(
-                        "control-plan: no such category: control-plan (unknown-category); did you mean control-plane?")
-                .contains("exceptions[0]: category internal has no exceptions (exception-forbidden)")
+                        "control-plan: no such category: control-plan (unknown-category). Did you mean control-plane?")
+                .contains("exceptions[0]: category internal does not allow exceptions (exception-forbidden)")
                 .contains("exceptions[0]: approvedBy is missing");
         assertThat(outcome.getRevision()).isZero();
     }
@@ -99,13 +99,13 @@ class PolicyRuleTest {
                 .build();
 
         assertThat(apply(transaction, "2026-01-01T00:00:00Z").getRejection().getMessage())
-                .contains("x: no such member");
+                .contains("x: unknown field");
         assertThat(machine.dryRun(
                                 store,
                                 Commands.wrap(patch(PolicyRule.DOCUMENT, "{'x':1}"), "alice"),
                                 Instant.parse("2026-01-01T00:00:00Z").toEpochMilli())
                         .getRejection()
                         .getMessage())
-                .contains("x: no such member");
+                .contains("x: unknown field");
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.raft.DiskReport;
+import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.health.DiskReport;
-import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.TransferLeadershipRequest;

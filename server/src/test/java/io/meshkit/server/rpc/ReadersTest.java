@@ -3,11 +3,11 @@ package io.meshkit.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
-import io.meshkit.domain.access.RpcRule;
 import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.leadership.LeadershipKind;
 import io.meshkit.domain.policies.ApprovalKind;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.VerbKind;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -71,7 +71,8 @@ final class Database implements AutoCloseable {
                 log.warn("RocksDB was built without {}; opening {} without that compression", compression, directory);
             }
         }
-        throw new StorageException("cannot open " + directory + ": none of the compression types " + compressions + " is available");
+        throw new StorageException(
+                "cannot open " + directory + ": none of the compression types " + compressions + " is available");
     }
 
     private static Database open(
@@ -122,7 +123,10 @@ final class Database implements AutoCloseable {
         try {
             Manifest.fromLiveFiles(db.getLiveFiles(false)).recordFlushed(directory);
         } catch (IOException e) {
-            log.warn("Failed to record the length of the RocksDB manifest in {}; will retry at the next flush", directory, e);
+            log.warn(
+                    "Failed to record the length of the RocksDB manifest in {}; will retry at the next flush",
+                    directory,
+                    e);
         }
     }
 

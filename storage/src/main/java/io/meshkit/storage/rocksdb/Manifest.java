@@ -154,7 +154,8 @@ record Manifest(long number, long bytes) {
             } while (validInBlock == BLOCK_BYTES);
         }
         if (validBytes < Math.max(bytes, 1)) {
-            throw new CorruptionException(file, "it is truncated: its records end at byte " + validBytes + ", but more were written");
+            throw new CorruptionException(
+                    file, "it is truncated: its records end at byte " + validBytes + ", but more were written");
         }
     }
 

@@ -72,7 +72,8 @@ final class NativeOptions implements AutoCloseable {
     final FlushOptions flushOptions;
 
     NativeOptions(RocksDbOptions options, int tableCount, CompressionType compression) {
-        LRUCache cache = closeWithThis(new LRUCache(options.blockCacheBytes(), AUTOMATIC_SHARD_BITS, STRICT_CAPACITY_LIMIT, HIGH_PRIORITY_SHARE));
+        LRUCache cache = closeWithThis(new LRUCache(
+                options.blockCacheBytes(), AUTOMATIC_SHARD_BITS, STRICT_CAPACITY_LIMIT, HIGH_PRIORITY_SHARE));
         WriteBufferManager buffers = closeWithThis(new WriteBufferManager(options.writeBufferBytesMax(), cache));
         BloomFilter bloom = closeWithThis(new BloomFilter(BLOOM_BITS_PER_KEY));
 
@@ -135,7 +136,8 @@ final class NativeOptions implements AutoCloseable {
         Properties options = new Properties();
         options.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
         return Objects.requireNonNull(
-                DBOptions.getDBOptionsFromProps(options), "this build of RocksDB does not support the options " + options);
+                DBOptions.getDBOptionsFromProps(options),
+                "this build of RocksDB does not support the options " + options);
     }
 
     /** Returns column family options with the settings for which the Java API has no setter. */

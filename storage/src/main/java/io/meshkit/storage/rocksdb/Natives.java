@@ -50,7 +50,10 @@ final class Natives {
         try {
             resource.close();
         } catch (Exception e) {
-            log.warn("Failed to close RocksDB's {}; its native memory may leak", resource.getClass().getSimpleName(), e);
+            log.warn(
+                    "Failed to close RocksDB's {}; its native memory may leak",
+                    resource.getClass().getSimpleName(),
+                    e);
         }
     }
 }

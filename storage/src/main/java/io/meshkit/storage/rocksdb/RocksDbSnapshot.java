@@ -52,12 +52,14 @@ final class RocksDbSnapshot implements StoreSnapshot {
 
     @Override
     public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
-        return RocksDbCursor.open(database, readers, refCount, snapshot, table, from, to, RocksDbCursor.Order.ASCENDING);
+        return RocksDbCursor.open(
+                database, readers, refCount, snapshot, table, from, to, RocksDbCursor.Order.ASCENDING);
     }
 
     @Override
     public Cursor scanDescending(Table table, byte[] from, byte @Nullable [] to) {
-        return RocksDbCursor.open(database, readers, refCount, snapshot, table, from, to, RocksDbCursor.Order.DESCENDING);
+        return RocksDbCursor.open(
+                database, readers, refCount, snapshot, table, from, to, RocksDbCursor.Order.DESCENDING);
     }
 
     @Override

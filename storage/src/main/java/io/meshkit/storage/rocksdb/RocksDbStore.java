@@ -1,5 +1,4 @@
 package io.meshkit.storage.rocksdb;
-import org.rocksdb.Snapshot;
 
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.Cursor;
@@ -27,6 +26,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Snapshot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,12 +98,14 @@ public final class RocksDbStore implements OrderedStore {
 
     @Override
     public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
-        return RocksDbCursor.open(database, readers, refCount, NO_SNAPSHOT, table, from, to, RocksDbCursor.Order.ASCENDING);
+        return RocksDbCursor.open(
+                database, readers, refCount, NO_SNAPSHOT, table, from, to, RocksDbCursor.Order.ASCENDING);
     }
 
     @Override
     public Cursor scanDescending(Table table, byte[] from, byte @Nullable [] to) {
-        return RocksDbCursor.open(database, readers, refCount, NO_SNAPSHOT, table, from, to, RocksDbCursor.Order.DESCENDING);
+        return RocksDbCursor.open(
+                database, readers, refCount, NO_SNAPSHOT, table, from, to, RocksDbCursor.Order.DESCENDING);
     }
 
     @Override
@@ -256,7 +258,7 @@ public final class RocksDbStore implements OrderedStore {
                 if (forciblyClosedCount > 0) {
                     log.warn(
                             "Closed the store {} with {} snapshots and cursors still in use; reads through them"
-                        + " will fail",
+                                    + " will fail",
                             database.directory,
                             forciblyClosedCount);
                 }
@@ -276,8 +278,11 @@ public final class RocksDbStore implements OrderedStore {
         try {
             database.flush();
         } catch (RocksDBException e) {
-            log.warn("Failed to flush the store {} while closing it; the next start replays the missing"
-                        + " writes from the Raft log", database.directory, e);
+            log.warn(
+                    "Failed to flush the store {} while closing it; the next start replays the missing"
+                            + " writes from the Raft log",
+                    database.directory,
+                    e);
         }
         database.close();
         freedLatch.countDown();

@@ -158,8 +158,7 @@ final class GrpcPortConnection extends Http2FrameListenerDecorator {
             http2.onError(
                     ctx,
                     false,
-                    Http2Exception.streamError(
-                            stream.id(), Http2Error.CANCEL, cause, "the server reset the stream"));
+                    Http2Exception.streamError(stream.id(), Http2Error.CANCEL, cause, "the server reset the stream"));
             // Close at once. Netty would retain the unsent data until the reset is written, which a client can delay by
             // not reading.
             stream.close();

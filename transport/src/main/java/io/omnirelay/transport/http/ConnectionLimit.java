@@ -22,7 +22,8 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
 
     /** Creates a limit that also enforces {@link TransportLimits#socketsMax} across all listeners on these loops. */
     public ConnectionLimit(TransportLimits limits, EventLoops loops, TransportEvents events) {
-        acceptor = new TcpAcceptor(loops.sockets(limits, events).part(limits.connectionsMax(), "limits.connections-max"));
+        acceptor =
+                new TcpAcceptor(loops.sockets(limits, events).part(limits.connectionsMax(), "limits.connections-max"));
     }
 
     @Override

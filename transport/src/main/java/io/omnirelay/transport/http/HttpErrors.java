@@ -1,14 +1,15 @@
 package io.omnirelay.transport.http;
-import io.omnirelay.transport.Problem;
-import io.meshkit.api.RegistryException;
-import java.util.Objects;
+
 import io.meshkit.api.ErrorCode;
-import io.omnirelay.transport.internal.OverloadMessages;
-import io.omnirelay.transport.TransportLimits;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail.Applied;
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
 import io.netty.handler.codec.http.HttpVersion;
+import io.omnirelay.transport.Problem;
+import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.OverloadMessages;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The errors for HTTP requests that are rejected before they are routed. */
 final class HttpErrors {
@@ -41,21 +42,37 @@ final class HttpErrors {
     }
 
     static Problem unsupportedVersion(HttpVersion version) {
-        return Problem.of(505, ErrorCode.INVALID_REQUEST, version + " is not supported on this connection", "Use HTTP/1.1, or negotiate HTTP/2 with ALPN.");
+        return Problem.of(
+                505,
+                ErrorCode.INVALID_REQUEST,
+                version + " is not supported on this connection",
+                "Use HTTP/1.1, or negotiate HTTP/2 with ALPN.");
     }
 
     // --- Limits and timeouts ---
 
     static Problem uriTooLong(TransportLimits limits) {
-        return Problem.of(414, ErrorCode.LIMIT_EXCEEDED, "the request's path and query exceed " + limits.uriBytesMax() + " bytes", "Use a shorter URL.");
+        return Problem.of(
+                414,
+                ErrorCode.LIMIT_EXCEEDED,
+                "the request's path and query exceed " + limits.uriBytesMax() + " bytes",
+                "Use a shorter URL.");
     }
 
     static Problem headerTooLarge(TransportLimits limits) {
-        return Problem.of(431, ErrorCode.LIMIT_EXCEEDED, "the request header exceeds " + limits.headerBytesMax() + " bytes", "Send fewer or shorter headers.");
+        return Problem.of(
+                431,
+                ErrorCode.LIMIT_EXCEEDED,
+                "the request header exceeds " + limits.headerBytesMax() + " bytes",
+                "Send fewer or shorter headers.");
     }
 
     static Problem bodyTooLarge(TransportLimits limits) {
-        return Problem.of(413, ErrorCode.LIMIT_EXCEEDED, "the request body exceeds " + limits.requestBodyBytesMax() + " bytes", "Send less data in one request.");
+        return Problem.of(
+                413,
+                ErrorCode.LIMIT_EXCEEDED,
+                "the request body exceeds " + limits.requestBodyBytesMax() + " bytes",
+                "Send less data in one request.");
     }
 
     static Problem headerTimedOut(TransportLimits limits) {
@@ -71,11 +88,18 @@ final class HttpErrors {
     }
 
     static RegistryException overloaded(String message) {
-        return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, OverloadMessages.HINT).setApplied(Applied.APPLIED_NO).setRetryDelay(RegistryException.millis(1_000)).build());
+        return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, OverloadMessages.HINT)
+                .setApplied(Applied.APPLIED_NO)
+                .setRetryDelay(RegistryException.millis(1_000))
+                .build());
     }
 
     private static Problem timedOut(String part, Duration timeout) {
-        return Problem.of(408, ErrorCode.INVALID_REQUEST, "the request " + part + " did not arrive within " + timeout.toMillis() + " ms", "Check the network connection, and retry.");
+        return Problem.of(
+                408,
+                ErrorCode.INVALID_REQUEST,
+                "the request " + part + " did not arrive within " + timeout.toMillis() + " ms",
+                "Check the network connection, and retry.");
     }
 
     private static Problem badRequest(String message) {

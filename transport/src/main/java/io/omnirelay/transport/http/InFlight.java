@@ -1,8 +1,6 @@
 package io.omnirelay.transport.http;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.transport.internal.call.SharedPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,8 +1,5 @@
 package io.omnirelay.transport.http;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.meshkit.v1.ErrorDetail.Applied;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -14,7 +11,6 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.internal.call.AbstractCall;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -105,7 +105,8 @@ public final class Http3Listener {
             TransportEvents events,
             RequestStreams streams)
             throws BindFailedException {
-        ConnectionTable table = loops.connections(limits, events).part(limits.connectionsMax(), "limits.connections-max");
+        ConnectionTable table =
+                loops.connections(limits, events).part(limits.connectionsMax(), "limits.connections-max");
         Http3Listener listener = new Http3Listener(limits, options, events, streams, table);
         SegmentedWrites segmentedWrites =
                 new SegmentedWrites(Epoll.isAvailable() && EpollDatagramChannel.isSegmentedDatagramPacketSupported());

@@ -111,7 +111,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                         () -> {
                             if (info == null) {
                                 reportRefusal(
-                                        Refusal.TIMEOUT, "the handshake did not complete within " + handshakeTimeout.toMillis() + " ms");
+                                        Refusal.TIMEOUT,
+                                        "the handshake did not complete within " + handshakeTimeout.toMillis() + " ms");
                                 ctx.close();
                             }
                         },

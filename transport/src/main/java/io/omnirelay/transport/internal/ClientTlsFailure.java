@@ -22,21 +22,23 @@ public enum ClientTlsFailure {
     CERTIFICATE_REFUSED(
             "the server does not accept the client certificate",
             "Use a currently valid certificate that is signed by the server's client CA."),
-    SERVER_EXPIRED("the server's certificate has expired or is not yet valid", "Renew the server's certificate, or correct this machine's clock."),
+    SERVER_EXPIRED(
+            "the server's certificate has expired or is not yet valid",
+            "Renew the server's certificate, or correct this machine's clock."),
     SERVER_UNKNOWN_CA(
-            "no trusted CA has signed the server's certificate", "Check that the client's CA file contains the CA of the server's certificate."),
+            "no trusted CA has signed the server's certificate",
+            "Check that the client's CA file contains the CA of the server's certificate."),
     SERVER_NAME_MISMATCH(
             "the server's certificate was issued for another host name",
             "Connect with a host name that the certificate lists, or reissue it with this name."),
     /** Used for QUIC, which does not report why the verification failed. */
     SERVER_UNVERIFIED(
             "the server's certificate failed verification: it is from an untrusted CA, is for"
-                + " another host name, has expired or is not yet valid",
+                    + " another host name, has expired or is not yet valid",
             "Check the client's CA file, the host name of the endpoint, and the clocks of both machines."),
 
     NO_TLS("the server does not use TLS on this port", "Check the port of the endpoint."),
-    TLS_VERSION(
-            "the server does not support TLS 1.3", "Only TLS 1.3 is supported; check the port of the endpoint.");
+    TLS_VERSION("the server does not support TLS 1.3", "Only TLS 1.3 is supported; check the port of the endpoint.");
 
     private final String message;
     private final String hint;

@@ -22,7 +22,8 @@ public final class FreeNumbers {
      */
     public static double parse(String text) {
         if (text.length() > CHARS_MAX) {
-            throw new IllegalArgumentException("has too many digits for a number; put it in quotes to store it as a string");
+            throw new IllegalArgumentException(
+                    "has too many digits for a number; put it in quotes to store it as a string");
         }
         double number = Double.parseDouble(text);
         if (Double.isInfinite(number)) {
@@ -31,8 +32,8 @@ public final class FreeNumbers {
         // Zero is checked first, because an extreme exponent could make BigDecimal exhaust the memory.
         boolean preserved = number == 0 || isPreserved(new BigDecimal(text), number);
         if (!preserved) {
-            throw new IllegalArgumentException(
-                    "would be rounded to " + BigDecimal.valueOf(number).toPlainString() + "; put it in quotes to store it as a string");
+            throw new IllegalArgumentException("would be rounded to "
+                    + BigDecimal.valueOf(number).toPlainString() + "; put it in quotes to store it as a string");
         }
         return number;
     }

@@ -182,7 +182,8 @@ final class JsonReader {
             }
             if (json.nextToken() == JsonToken.VALUE_NULL && !acceptsNull(valueField)) {
                 if (patchPrefix == null) {
-                    throw parseError(json, "a value must not be null", "To remove a value with null, send a JSON merge patch.");
+                    throw parseError(
+                            json, "a value must not be null", "To remove a value with null, send a JSON merge patch.");
                 }
                 path.setLength(previousPathLength);
                 continue;

@@ -18,7 +18,8 @@ public final class Suggestions {
         }
         return candidates.isEmpty() || candidates.size() > LISTED_MAX
                 ? ""
-                : "Use one of: " + String.join(", ", candidates.stream().sorted().toList()) + ".";
+                : "Use one of: "
+                        + String.join(", ", candidates.stream().sorted().toList()) + ".";
     }
 
     /** Returns the candidate that was probably meant, if any is similar enough. */

@@ -19,7 +19,7 @@ final class ConditionalGetComponents {
                 .with(
                         "description",
                         "The ETags that the caller has cached, separated by commas. If one is current, the"
-                + " status is 304.")
+                                + " status is 304.")
                 .with("schema", Mapping.of("type", "string"));
     }
 

@@ -156,7 +156,9 @@ final class Operations {
         FieldPath bodyField = endpoint.http().bodyField();
         if (bodyField == null) {
             if (!pathNames.isEmpty()) {
-                body.put("description", "Fields that are in the path can be omitted. If present, they must match the path.");
+                body.put(
+                        "description",
+                        "Fields that are in the path can be omitted. If present, they must match the path.");
             }
             body.put("content", content(request, schemas.schemaOf(request)));
             return body;
@@ -180,7 +182,7 @@ final class Operations {
                     .with(
                             "description",
                             "Server-sent events; the data of each is one JSON document. A failure after the"
-                + " first is an event named"
+                                    + " first is an event named"
                                     + " `error` whose data is a problem.")
                     .with("contentMediaType", JSON)
                     .with("contentSchema", schema);

@@ -26,7 +26,8 @@ final class ProblemComponents {
     }
 
     static Mapping schema() {
-        Mapping type = string("The error code as a URI, such as /problems/no-leader.").with("format", "uri-reference");
+        Mapping type =
+                string("The error code as a URI, such as /problems/no-leader.").with("format", "uri-reference");
         Mapping code = string("The code, with the HTTP status that carries it:\n\n" + formatCodeList())
                 .with("enum", List.of(ErrorCode.values()));
         Mapping applied = string("Whether the mutation was applied. After `unknown`, retry with the same"

@@ -55,8 +55,8 @@ record RpcEndpoint(MethodDescriptor rpc, int index, HttpBinding http) {
         for (PathTemplate.Segment segment : http.path().segments()) {
             // A "rest" variable matches all remaining segments of the path.
             if (segment.rest()) {
-                throw new IllegalArgumentException(
-                        "the path template cannot be expressed in OpenAPI: " + http.path().text());
+                throw new IllegalArgumentException("the path template cannot be expressed in OpenAPI: "
+                        + http.path().text());
             }
             path.append('/').append(segment.variable() ? "{" + name.next() + "}" : segment.name());
         }

@@ -96,7 +96,8 @@ final class Schemas {
             case DOUBLE -> typeWithFormat("number", "double");
             case FLOAT -> typeWithFormat("number", "float");
             case BYTES -> base64();
-            case ENUM, MESSAGE, GROUP -> throw new IllegalArgumentException("not a scalar field: " + field.getFullName());
+            case ENUM, MESSAGE, GROUP ->
+                throw new IllegalArgumentException("not a scalar field: " + field.getFullName());
         };
     }
 

@@ -31,7 +31,8 @@ public record Category(
                 || preferredEncodings.isEmpty()
                 || !transports.containsAll(preferredTransports)
                 || !encodings.containsAll(preferredEncodings)) {
-            throw new IllegalArgumentException("category " + name + " must have preferred transports and encodings, all of which it allows");
+            throw new IllegalArgumentException(
+                    "category " + name + " must have preferred transports and encodings, all of which it allows");
         }
     }
 }

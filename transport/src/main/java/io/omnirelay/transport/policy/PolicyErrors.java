@@ -1,14 +1,15 @@
 package io.omnirelay.transport.policy;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail.Applied;
+import io.omnirelay.transport.json.Suggestions;
+import io.omnirelay.transport.policy.Evaluation.EndpointResult;
 import io.omnirelay.transport.policy.Finding.Severity;
 import io.omnirelay.transport.policy.PolicyDocument.Deviation;
-import io.omnirelay.transport.policy.Evaluation.EndpointResult;
-import io.omnirelay.transport.json.Suggestions;
-import io.meshkit.api.RegistryException;
-import java.util.Set;
-import java.util.List;
 import java.util.Collection;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.v1.ErrorDetail.Applied;
+import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -19,7 +20,11 @@ final class PolicyErrors {
     // --- Syntax and names ---
 
     static Finding unknownField(String parent, String name, Set<String> knownNames) {
-        return error("malformed", parent.isEmpty() ? name : parent + "." + name, "unknown field", suggest(name, new TreeSet<>(knownNames)));
+        return error(
+                "malformed",
+                parent.isEmpty() ? name : parent + "." + name,
+                "unknown field",
+                suggest(name, new TreeSet<>(knownNames)));
     }
 
     static Finding notAList(String path) {
@@ -35,31 +40,59 @@ final class PolicyErrors {
     }
 
     static Finding notAStringList(String path) {
-        return error("malformed", path, "the value is not a list of strings", "Specify a list such as [\"http3\", \"grpc\"].");
+        return error(
+                "malformed",
+                path,
+                "the value is not a list of strings",
+                "Specify a list such as [\"http3\", \"grpc\"].");
     }
 
     static Finding tooManyEntries(String list, int count) {
-        return error("too-many", list, "the list has " + count + " entries, but at most " + PolicyValidator.ENTRIES_MAX + " are allowed", "Merge or remove some entries.");
+        return error(
+                "too-many",
+                list,
+                "the list has " + count + " entries, but at most " + PolicyValidator.ENTRIES_MAX + " are allowed",
+                "Merge or remove some entries.");
     }
 
-    static Finding unknownName(Severity severity, String kind, String subject, String name, Collection<String> knownNames) {
-        return new Finding(severity, "unknown-" + kind, subject, "no such " + kind + ": " + (name.length() > 64 ? name.substring(0, 64) + "…" : name), suggest(name, knownNames));
+    static Finding unknownName(
+            Severity severity, String kind, String subject, String name, Collection<String> knownNames) {
+        return new Finding(
+                severity,
+                "unknown-" + kind,
+                subject,
+                "no such " + kind + ": " + (name.length() > 64 ? name.substring(0, 64) + "…" : name),
+                suggest(name, knownNames));
     }
 
     // --- Categories ---
 
     static Finding widensDefault(Category category, List<String> disallowed) {
-        return error("widens-default", category.name(), "a category can only be restricted, and its defaults do not allow " + String.join(", ", disallowed), category.exceptions() ? "Remove these values, and add an exception with an approver and an expiry time instead." : "Remove these values.");
+        return error(
+                "widens-default",
+                category.name(),
+                "a category can only be restricted, and its defaults do not allow " + String.join(", ", disallowed),
+                category.exceptions()
+                        ? "Remove these values, and add an exception with an approver and an expiry time instead."
+                        : "Remove these values.");
     }
 
     static Finding nothingPreferred(Category category, List<Way> preferred) {
-        return error("nothing-preferred", category.name(), "the policy forbids all of this category's preferred combinations of transport and encoding", "Allow at least one of " + join(preferred) + ".");
+        return error(
+                "nothing-preferred",
+                category.name(),
+                "the policy forbids all of this category's preferred combinations of transport and encoding",
+                "Allow at least one of " + join(preferred) + ".");
     }
 
     // --- Exceptions ---
 
     static Finding missingApprover(String subject) {
-        return error("exception-incomplete", subject, "approvedBy is missing", "Specify the person who approved the exception.");
+        return error(
+                "exception-incomplete",
+                subject,
+                "approvedBy is missing",
+                "Specify the person who approved the exception.");
     }
 
     static Finding missingReason(String subject) {
@@ -67,63 +100,129 @@ final class PolicyErrors {
     }
 
     static Finding emptyException(String subject) {
-        return error("exception-incomplete", subject, "the exception lists no transports and no encodings", "Specify transports, encodings or both.");
+        return error(
+                "exception-incomplete",
+                subject,
+                "the exception lists no transports and no encodings",
+                "Specify transports, encodings or both.");
     }
 
     static Finding invalidTarget(String subject) {
-        return error("exception-incomplete", subject, "the exception must apply to one endpoint or one category", "Specify either endpoint or category, but not both.");
+        return error(
+                "exception-incomplete",
+                subject,
+                "the exception must apply to one endpoint or one category",
+                "Specify either endpoint or category, but not both.");
     }
 
     static Finding exceptionForbidden(String subject, Category category) {
-        return error("exception-forbidden", subject, "category " + category.name() + " does not allow exceptions", "Remove the exception.");
+        return error(
+                "exception-forbidden",
+                subject,
+                "category " + category.name() + " does not allow exceptions",
+                "Remove the exception.");
     }
 
     static Finding invalidExpiry(String subject, Deviation exception) {
-        return error("exception-incomplete", subject, exception.expires().isBlank() ? "expires is missing" : "expires is not a valid time: " + exception.expires(), "Specify an RFC 3339 time, such as 2027-01-31T00:00:00Z.");
+        return error(
+                "exception-incomplete",
+                subject,
+                exception.expires().isBlank()
+                        ? "expires is missing"
+                        : "expires is not a valid time: " + exception.expires(),
+                "Specify an RFC 3339 time, such as 2027-01-31T00:00:00Z.");
     }
 
     static Finding expired(String subject, Deviation exception) {
-        return error("exception-expired", subject, "the exception for " + exception.target() + " expired at " + exception.expires(), "Remove it, or have " + exception.approvedBy() + " approve a new expiry time.");
+        return error(
+                "exception-expired",
+                subject,
+                "the exception for " + exception.target() + " expired at " + exception.expires(),
+                "Remove it, or have " + exception.approvedBy() + " approve a new expiry time.");
     }
 
     static Finding expiresTooLate(String subject) {
-        return error("exception-too-long", subject, "the exception expires more than " + PolicyValidator.EXCEPTION_LIFETIME_MAX.toDays() + " days from now", "Choose an earlier expiry time.");
+        return error(
+                "exception-too-long",
+                subject,
+                "the exception expires more than " + PolicyValidator.EXCEPTION_LIFETIME_MAX.toDays() + " days from now",
+                "Choose an earlier expiry time.");
     }
 
     static Finding expiresSoon(String subject, Deviation exception) {
-        return new Finding(Severity.WARNING, "exception-expires-soon", subject, "the exception for " + exception.target() + " expires at " + exception.expires(), "Extend it, or calls that depend on it will be refused after that time.");
+        return new Finding(
+                Severity.WARNING,
+                "exception-expires-soon",
+                subject,
+                "the exception for " + exception.target() + " expires at " + exception.expires(),
+                "Extend it, or calls that depend on it will be refused after that time.");
     }
 
     // --- Endpoints ---
 
     static Finding forbiddenByCategory(Endpoint endpoint, List<Way> ways) {
-        return error("way-forbidden", endpoint.name(), "the policy lists " + join(ways) + " for this endpoint, which category " + endpoint.category() + " does not allow", "Remove these values, or add an exception with an approver and an expiry time.");
+        return error(
+                "way-forbidden",
+                endpoint.name(),
+                "the policy lists " + join(ways) + " for this endpoint, which category " + endpoint.category()
+                        + " does not allow",
+                "Remove these values, or add an exception with an approver and an expiry time.");
     }
 
     static Finding notServed(Endpoint endpoint, List<Way> ways) {
-        return new Finding(Severity.WARNING, "not-served", endpoint.name(), "the policy lists " + join(ways) + " for this endpoint, which this node does not serve", "");
+        return new Finding(
+                Severity.WARNING,
+                "not-served",
+                endpoint.name(),
+                "the policy lists " + join(ways) + " for this endpoint, which this node does not serve",
+                "");
     }
 
     static Finding nothingAllowed(EndpointResult endpoint) {
-        return error("nothing-allowed", endpoint.name(), "the policy forbids every transport and encoding with which this node serves the endpoint", "Allow one of " + join(endpoint.refused()) + ", or enable another transport.");
+        return error(
+                "nothing-allowed",
+                endpoint.name(),
+                "the policy forbids every transport and encoding with which this node serves the endpoint",
+                "Allow one of " + join(endpoint.refused()) + ", or enable another transport.");
     }
 
     static Finding onlyDowngrades(EndpointResult endpoint) {
-        return new Finding(Severity.WARNING, "nothing-preferred-served", endpoint.name(), "no preferred transport and encoding is available, so every call counts as a downgrade", "Enable and allow HTTP/3 or gRPC for this endpoint.");
+        return new Finding(
+                Severity.WARNING,
+                "nothing-preferred-served",
+                endpoint.name(),
+                "no preferred transport and encoding is available, so every call counts as a downgrade",
+                "Enable and allow HTTP/3 or gRPC for this endpoint.");
     }
 
     static Finding downgradesAllowed(EndpointResult endpoint) {
-        return new Finding(Severity.INFO, "downgrade-allowed", endpoint.name(), "allowed, and counted as downgrades: " + join(endpoint.downgrades()), "To refuse them, restrict category " + endpoint.category() + ".");
+        return new Finding(
+                Severity.INFO,
+                "downgrade-allowed",
+                endpoint.name(),
+                "allowed, and counted as downgrades: " + join(endpoint.downgrades()),
+                "To refuse them, restrict category " + endpoint.category() + ".");
     }
 
     static Finding callsRefused(EndpointResult endpoint) {
-        return new Finding(Severity.INFO, "refused", endpoint.name(), "calls are refused if they use " + join(endpoint.refused()), "");
+        return new Finding(
+                Severity.INFO,
+                "refused",
+                endpoint.name(),
+                "calls are refused if they use " + join(endpoint.refused()),
+                "");
     }
 
     // --- Calls ---
 
     static RegistryException callForbidden(String endpoint, Way way, List<Way> allowed) {
-        return new RegistryException(RegistryException.detail(ErrorCode.FORBIDDEN, "the transport policy does not allow " + way + " for " + endpoint, (allowed.isEmpty() ? "" : "Use one of " + join(allowed) + " instead. ") + "An operator can add an exception to the transport policy.").setApplied(Applied.APPLIED_NO).build());
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.FORBIDDEN,
+                        "the transport policy does not allow " + way + " for " + endpoint,
+                        (allowed.isEmpty() ? "" : "Use one of " + join(allowed) + " instead. ")
+                                + "An operator can add an exception to the transport policy.")
+                .setApplied(Applied.APPLIED_NO)
+                .build());
     }
 
     private static Finding error(String rule, String subject, String message, String hint) {
@@ -131,7 +230,9 @@ final class PolicyErrors {
     }
 
     private static String suggest(String name, Collection<String> knownNames) {
-        return Suggestions.closest(name, knownNames).map(suggestion -> "Did you mean " + suggestion + "?").orElse("Use one of: " + String.join(", ", knownNames) + ".");
+        return Suggestions.closest(name, knownNames)
+                .map(suggestion -> "Did you mean " + suggestion + "?")
+                .orElse("Use one of: " + String.join(", ", knownNames) + ".");
     }
 
     private static String join(List<Way> ways) {

@@ -213,8 +213,7 @@ public final class PolicyEvaluator {
             findings.add(PolicyErrors.downgradesAllowed(result));
         }
         if (!result.refused().isEmpty()) {
-            findings.add(
-                    PolicyErrors.callsRefused(result));
+            findings.add(PolicyErrors.callsRefused(result));
         }
     }
 }

@@ -6,9 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.transport.DowngradeHeader;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.NegotiatedTransport;
@@ -19,10 +17,8 @@ import io.omnirelay.transport.internal.ReflectionServices;
 import io.omnirelay.transport.policy.TransportPolicy.Verdict;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,8 +2,6 @@ package io.omnirelay.transport.policy;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import io.omnirelay.transport.json.Suggestions;
-import io.omnirelay.transport.policy.Finding.Severity;
 import io.omnirelay.transport.policy.PolicyDocument.Deviation;
 import io.omnirelay.transport.policy.PolicyDocument.Narrowing;
 import java.util.ArrayList;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Parses a transport policy document from JSON. The document restricts the transports and encodings of endpoints

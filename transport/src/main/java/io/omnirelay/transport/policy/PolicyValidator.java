@@ -1,7 +1,6 @@
 package io.omnirelay.transport.policy;
 
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
-import io.omnirelay.transport.json.Suggestions;
 import io.omnirelay.transport.policy.Finding.Severity;
 import io.omnirelay.transport.policy.PolicyDocument.Deviation;
 import io.omnirelay.transport.policy.PolicyDocument.Narrowing;

@@ -2,7 +2,6 @@ package io.omnirelay.transport.rest;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.omnirelay.transport.json.Suggestions;
 import io.omnirelay.transport.transcoding.FieldPath;
 import io.omnirelay.transport.transcoding.ShortName;
 import java.util.HashMap;

@@ -1,5 +1,4 @@
 package io.omnirelay.transport.rest;
-import io.omnirelay.transport.internal.OverloadMessages;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Attributes;
@@ -10,12 +9,12 @@ import io.grpc.SecurityLevel;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.meshkit.api.ErrorCode;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 import io.omnirelay.transport.http.ConnectionInfo;
 import io.omnirelay.transport.http.Exchange;
+import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.AbstractCall;
 import io.omnirelay.transport.internal.call.ParsedSize;
 import java.time.Duration;

@@ -1,12 +1,9 @@
 package io.omnirelay.transport.rest;
-import java.util.Optional;
 
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.ErrorDetail.Applied;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -25,6 +22,7 @@ import io.omnirelay.transport.json.Suggestions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
@@ -231,9 +229,7 @@ public final class RestDispatcher implements ExchangeHandler {
             String supportedTypes = binding.isServerStreaming()
                     ? MediaTypes.EVENT_STREAM
                     : MediaTypes.JSON + " or " + MediaTypes.PROTOBUF;
-            reject(
-                    exchange,
-                    RestErrors.notAcceptable(supportedTypes));
+            reject(exchange, RestErrors.notAcceptable(supportedTypes));
             return;
         }
         @Nullable Duration timeout = timeout(head, binding);
@@ -302,12 +298,10 @@ public final class RestDispatcher implements ExchangeHandler {
     }
 
     /** Responds with 415, and with a header that lists what is supported. */
-    private void rejectUnsupportedMediaType(
-            Exchange exchange, Problem problem, CharSequence header, String value) {
+    private void rejectUnsupportedMediaType(Exchange exchange, Problem problem, CharSequence header, String value) {
         HttpHeaders headers = DefaultHttpHeadersFactory.headersFactory().newHeaders();
         headers.set(header, value);
-        newRestExchange(exchange, Encoding.JSON, UNKNOWN)
-                .fail(problem, headers);
+        newRestExchange(exchange, Encoding.JSON, UNKNOWN).fail(problem, headers);
     }
 
     private void rejectMethod(Exchange exchange, Set<String> allowedMethods) {

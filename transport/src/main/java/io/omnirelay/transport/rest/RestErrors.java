@@ -1,19 +1,20 @@
 package io.omnirelay.transport.rest;
-import io.omnirelay.transport.Problem;
-import io.omnirelay.transport.Errors;
-import io.omnirelay.transport.transcoding.FieldPath;
-import io.omnirelay.transport.json.Suggestions;
-import io.omnirelay.transport.http.InFlight;
-import io.meshkit.api.RegistryException;
-import java.util.Set;
+
 import com.google.protobuf.Descriptors.Descriptor;
-import io.meshkit.api.ErrorCode;
-import io.omnirelay.transport.internal.OverloadMessages;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.io.IOException;
-import io.omnirelay.transport.transcoding.HttpBinding;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.Problem;
+import io.omnirelay.transport.http.InFlight;
+import io.omnirelay.transport.internal.OverloadMessages;
+import io.omnirelay.transport.json.Suggestions;
+import io.omnirelay.transport.transcoding.FieldPath;
+import io.omnirelay.transport.transcoding.HttpBinding;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The errors of the REST layer. A {@code problem} argument is an exception with a message such as "must be a number". */
 final class RestErrors {
@@ -26,11 +27,21 @@ final class RestErrors {
     }
 
     static Problem unknownPath(Optional<String> similarPath) {
-        return Problem.of(404, ErrorCode.NOT_FOUND, "no resource exists at this path", similarPath.map(path -> "Did you mean \"" + path + "\"?").orElse("See /openapi.json for the available paths."));
+        return Problem.of(
+                404,
+                ErrorCode.NOT_FOUND,
+                "no resource exists at this path",
+                similarPath
+                        .map(path -> "Did you mean \"" + path + "\"?")
+                        .orElse("See /openapi.json for the available paths."));
     }
 
     static Problem methodNotAllowed(String method, String allowedMethods) {
-        return Problem.of(405, ErrorCode.INVALID_REQUEST, "method " + method + " is not allowed for this path", "Use one of " + allowedMethods + ".");
+        return Problem.of(
+                405,
+                ErrorCode.INVALID_REQUEST,
+                "method " + method + " is not allowed for this path",
+                "Use one of " + allowedMethods + ".");
     }
 
     static RegistryException invalidPathVariable(FieldPath field, IllegalArgumentException problem) {
@@ -38,7 +49,11 @@ final class RestErrors {
     }
 
     static RegistryException pathDiffersFromBody(FieldPath field, String pathValue, Object bodyValue) {
-        return invalid("\"" + field.jsonName() + "\" is \"" + pathValue + "\" in the path, but \"" + bodyValue + "\" in the body", field.jsonName(), "Omit the field from the body.");
+        return invalid(
+                "\"" + field.jsonName() + "\" is \"" + pathValue + "\" in the path, but \"" + bodyValue
+                        + "\" in the body",
+                field.jsonName(),
+                "Omit the field from the body.");
     }
 
     // --- Query parameters ---
@@ -48,7 +63,10 @@ final class RestErrors {
     }
 
     static RegistryException unknownParameter(String name, Set<String> knownNames) {
-        return invalid("unknown query parameter \"" + truncate(name) + "\"", truncate(name), Suggestions.hint(name, knownNames));
+        return invalid(
+                "unknown query parameter \"" + truncate(name) + "\"",
+                truncate(name),
+                Suggestions.hint(name, knownNames));
     }
 
     static RegistryException repeatedParameter(String name, FieldPath field) {
@@ -62,27 +80,49 @@ final class RestErrors {
     // --- Headers ---
 
     static RegistryException invalidHeader(HeaderBindings.HeaderField binding, IllegalArgumentException problem) {
-        return invalid("header \"" + binding.header() + "\" " + problem.getMessage(), binding.path().jsonName(), "");
+        return invalid(
+                "header \"" + binding.header() + "\" " + problem.getMessage(),
+                binding.path().jsonName(),
+                "");
     }
 
     static RegistryException invalidTimeout() {
-        return invalid("header \"" + CallHeaders.TIMEOUT + "\" must be a duration above 0, such as 5s or 250ms", CallHeaders.TIMEOUT, "");
+        return invalid(
+                "header \"" + CallHeaders.TIMEOUT + "\" must be a duration above 0, such as 5s or 250ms",
+                CallHeaders.TIMEOUT,
+                "");
     }
 
     static RegistryException invalidGrpcTimeout() {
-        return invalid("header \"" + CallHeaders.GRPC_TIMEOUT + "\" must be a number with a gRPC time unit, such as 5S or 250m", CallHeaders.GRPC_TIMEOUT, "");
+        return invalid(
+                "header \"" + CallHeaders.GRPC_TIMEOUT
+                        + "\" must be a number with a gRPC time unit, such as 5S or 250m",
+                CallHeaders.GRPC_TIMEOUT,
+                "");
     }
 
     static Problem unsupportedContentType(@Nullable String contentType) {
-        return Problem.of(415, ErrorCode.INVALID_REQUEST, "unsupported Content-Type \"" + contentType + "\"", "Send " + MediaTypes.JSON + " or " + MediaTypes.PROTOBUF + ".");
+        return Problem.of(
+                415,
+                ErrorCode.INVALID_REQUEST,
+                "unsupported Content-Type \"" + contentType + "\"",
+                "Send " + MediaTypes.JSON + " or " + MediaTypes.PROTOBUF + ".");
     }
 
     static Problem unsupportedContentEncoding(String encoding) {
-        return Problem.of(415, ErrorCode.INVALID_REQUEST, "unsupported Content-Encoding \"" + encoding + "\"", "Send the body uncompressed.");
+        return Problem.of(
+                415,
+                ErrorCode.INVALID_REQUEST,
+                "unsupported Content-Encoding \"" + encoding + "\"",
+                "Send the body uncompressed.");
     }
 
     static Problem notAcceptable(String supportedTypes) {
-        return Problem.of(406, ErrorCode.INVALID_REQUEST, "this path supports none of the media types in the Accept header", "Set the Accept header to " + supportedTypes + ".");
+        return Problem.of(
+                406,
+                ErrorCode.INVALID_REQUEST,
+                "this path supports none of the media types in the Accept header",
+                "Set the Accept header to " + supportedTypes + ".");
     }
 
     // --- Bodies ---
@@ -106,7 +146,12 @@ final class RestErrors {
     }
 
     static StatusRuntimeException deadlineExceeded(RestCall<?, ?> call) {
-        return Errors.toGrpc(call.error(ErrorCode.DEADLINE_EXCEEDED, "the request did not complete before its deadline", "Retry later, or set a longer timeout with the header " + CallHeaders.TIMEOUT + ", up to the server's maximum.").build());
+        return Errors.toGrpc(call.error(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the request did not complete before its deadline",
+                        "Retry later, or set a longer timeout with the header " + CallHeaders.TIMEOUT
+                                + ", up to the server's maximum.")
+                .build());
     }
 
     static RegistryException noResponse() {
@@ -122,7 +167,9 @@ final class RestErrors {
     }
 
     private static RegistryException invalid(String message, String field, String hint) {
-        return new RegistryException(RegistryException.detail(ErrorCode.INVALID_REQUEST, message, hint).setField(field).build());
+        return new RegistryException(RegistryException.detail(ErrorCode.INVALID_REQUEST, message, hint)
+                .setField(field)
+                .build());
     }
 
     private static String truncate(String text) {

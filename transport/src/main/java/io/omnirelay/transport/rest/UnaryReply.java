@@ -3,7 +3,6 @@ package io.omnirelay.transport.rest;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaderNames;

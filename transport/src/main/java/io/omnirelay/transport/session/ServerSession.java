@@ -1,5 +1,4 @@
 package io.omnirelay.transport.session;
-import io.omnirelay.transport.internal.OverloadMessages;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -7,9 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.session.v1.SessionAnswer;
 import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionEnd;
@@ -19,7 +16,7 @@ import io.omnirelay.session.v1.SessionSettings;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.InFlight;
-import io.omnirelay.transport.internal.call.AbstractCall;
+import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.CallStream;
 import io.omnirelay.transport.internal.call.ClientConnection;
 import io.omnirelay.transport.internal.call.SharedPool.Claim;

@@ -1,10 +1,11 @@
 package io.omnirelay.transport.session;
+
 import io.grpc.Status;
-import io.omnirelay.transport.http.InFlight;
-import io.meshkit.api.RegistryException;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.v1.ErrorDetail.Applied;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail.Applied;
+import io.omnirelay.transport.http.InFlight;
 
 /** The errors of a session, which multiplexes unary calls on one stream. */
 final class SessionErrors {
@@ -13,21 +14,27 @@ final class SessionErrors {
     // --- Invalid calls ---
 
     static Status callIdOutOfOrder(long id) {
-        return Status.INVALID_ARGUMENT.withDescription("call ID " + id + " must be greater than the previous call ID of the session");
+        return Status.INVALID_ARGUMENT.withDescription(
+                "call ID " + id + " must be greater than the previous call ID of the session");
     }
 
     static Status streamingMethod(String method) {
-        return Status.UNIMPLEMENTED.withDescription(method + " is a streaming method, but a session supports only unary methods");
+        return Status.UNIMPLEMENTED.withDescription(
+                method + " is a streaming method, but a session supports only unary methods");
     }
 
     static StatusRuntimeException encodingFailed(Throwable cause) {
-        return Status.INTERNAL.withDescription("failed to encode the gRPC message").withCause(cause).asRuntimeException();
+        return Status.INTERNAL
+                .withDescription("failed to encode the gRPC message")
+                .withCause(cause)
+                .asRuntimeException();
     }
 
     // --- Limits and shutdown ---
 
     static Status tooManyCallsInFrame(int callsMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("the client sent more than " + callsMax + " calls in one session frame");
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "the client sent more than " + callsMax + " calls in one session frame");
     }
 
     // Released clients recognize an oversized message by "exceeds N bytes" (see Errors.codeOf).
@@ -36,15 +43,20 @@ final class SessionErrors {
     }
 
     static Status responseTooLarge(int bytes, int bytesMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("the response has " + bytes + " bytes, but the client accepts at most " + bytesMax + " bytes, including framing");
+        return Status.RESOURCE_EXHAUSTED.withDescription("the response has " + bytes
+                + " bytes, but the client accepts at most " + bytesMax + " bytes, including framing");
     }
 
     static RegistryException tooManyCalls(int callsMax) {
-        return InFlight.overloaded("more than " + callsMax + " calls are in flight on this session (limits.session-calls-max)");
+        return InFlight.overloaded(
+                "more than " + callsMax + " calls are in flight on this session (limits.session-calls-max)");
     }
 
     static RegistryException shuttingDown() {
-        return new RegistryException(RegistryException.detail(ErrorCode.NO_QUORUM, "the node is shutting down", "Retry on another node.").setApplied(Applied.APPLIED_NO).build());
+        return new RegistryException(
+                RegistryException.detail(ErrorCode.NO_QUORUM, "the node is shutting down", "Retry on another node.")
+                        .setApplied(Applied.APPLIED_NO)
+                        .build());
     }
 
     // --- Worded as in grpc-java, so that all transports report the same ---
@@ -54,6 +66,9 @@ final class SessionErrors {
     }
 
     static StatusRuntimeException malformedMessage(Throwable cause) {
-        return Status.INTERNAL.withDescription("Invalid protobuf byte sequence").withCause(cause).asRuntimeException();
+        return Status.INTERNAL
+                .withDescription("Invalid protobuf byte sequence")
+                .withCause(cause)
+                .asRuntimeException();
     }
 }

@@ -161,7 +161,8 @@ public final class CertificateChecks {
         String previousPem = previous == null ? null : previous.main().trustedCaPem();
         if (pem == null) {
             if (previousPem != null) {
-                problems.add("the new TLS configuration has no trusted CA, so client certificates could not be verified");
+                problems.add(
+                        "the new TLS configuration has no trusted CA, so client certificates could not be verified");
             }
             return;
         }
@@ -181,8 +182,8 @@ public final class CertificateChecks {
             Set<X509Certificate> previousCas = new HashSet<>(Arrays.asList(PemMaterial.certificates(previousPem)));
             if (Collections.disjoint(previousCas, Arrays.asList(trustedCas))) {
                 problems.add("none of the current CAs would remain trusted, so all existing clients would be"
-                + " rejected; append the new CA to the CA file, issue new certificates, then remove"
-                + " the old CA");
+                        + " rejected; append the new CA to the CA file, issue new certificates, then remove"
+                        + " the old CA");
             }
         }
         String chainPem = tls.main().certificateChainPem();

@@ -30,7 +30,8 @@ public final class ClientTls<T> implements Supplier<T> {
         try {
             this.material = source.current();
         } catch (IOException e) {
-            throw new IllegalArgumentException("the client's TLS certificate, key or CA cannot be read: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "the client's TLS certificate, key or CA cannot be read: " + e.getMessage(), e);
         }
         this.context = contextFactory.apply(material);
     }

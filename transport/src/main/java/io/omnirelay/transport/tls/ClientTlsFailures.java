@@ -1,6 +1,6 @@
 package io.omnirelay.transport.tls;
-import io.omnirelay.transport.internal.ClientTlsFailure;
 
+import io.omnirelay.transport.internal.ClientTlsFailure;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 

@@ -53,7 +53,8 @@ public final class TlsContexts {
             }
             return buildContext(builder, ApplicationProtocolNames.HTTP_2);
         } catch (SSLException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("the client's TLS certificate, key or CA is invalid: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "the client's TLS certificate, key or CA is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -67,7 +68,8 @@ public final class TlsContexts {
             }
             return buildContext(builder.clientAuth(clientAuth(main, clientCertificates)), protocols);
         } catch (SSLException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("the server's TLS certificate, key or CA is invalid: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "the server's TLS certificate, key or CA is invalid: " + e.getMessage(), e);
         }
     }
 

@@ -50,7 +50,10 @@ public final class WatchedTls {
         List<String> problems = problems(initialTls, null);
         if (!problems.isEmpty()) {
             // Do not fail the start, because the process's other endpoints may still work.
-            LOG.error("TLS certificates of {} are invalid, so connections may fail: {}", name, String.join("; ", problems));
+            LOG.error(
+                    "TLS certificates of {} are invalid, so connections may fail: {}",
+                    name,
+                    String.join("; ", problems));
             problem = String.join("; ", problems);
         }
     }

@@ -47,7 +47,8 @@ public record HttpBinding(
 
     private static HttpBinding of(MethodDescriptor rpc, HttpRule rule) {
         if (!rule.getResponseBody().isEmpty()) {
-            throw new IllegalArgumentException("response_body is not supported in the HTTP rule of " + rpc.getFullName());
+            throw new IllegalArgumentException(
+                    "response_body is not supported in the HTTP rule of " + rpc.getFullName());
         }
         PathTemplate path = PathTemplate.parse(
                 switch (rule.getPatternCase()) {
@@ -57,7 +58,8 @@ public record HttpBinding(
                     case DELETE -> rule.getDelete();
                     case PATCH -> rule.getPatch();
                     case CUSTOM, PATTERN_NOT_SET ->
-                        throw new IllegalArgumentException("missing or unsupported method in the HTTP rule of " + rpc.getFullName());
+                        throw new IllegalArgumentException(
+                                "missing or unsupported method in the HTTP rule of " + rpc.getFullName());
                 });
         Descriptor request = rpc.getInputType();
         List<FieldPath> variables = path.variables().stream()

@@ -31,7 +31,8 @@ public record PathTemplate(String text, List<Segment> segments, String verb) {
         List<Segment> segments = new ArrayList<>();
         for (String part : path.substring(1).split("/", -1)) {
             if (!segments.isEmpty() && segments.get(segments.size() - 1).rest()) {
-                throw new IllegalArgumentException("a ** variable must be the last segment of a path template: " + text);
+                throw new IllegalArgumentException(
+                        "a ** variable must be the last segment of a path template: " + text);
             }
             segments.add(parseSegment(part, text));
         }

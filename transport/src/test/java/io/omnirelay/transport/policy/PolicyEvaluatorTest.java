@@ -91,7 +91,7 @@ class PolicyEvaluatorTest {
                 "unknown-encoding; ERROR; control-plane; Did you mean protobuf?; "
                         + "{'categories':[{'name':'control-plane','encodings':['protobuff','protobuf']}]}",
                 "widens-default; ERROR; control-plane; Remove these values, and add an exception"
-                + " with an approver and an expiry time instead.; "
+                        + " with an approver and an expiry time instead.; "
                         + "{'categories':[{'name':'control-plane','encodings':['protobuf','raw']}]}",
                 "widens-default; ERROR; internal; Remove these values.; "
                         + "{'categories':[{'name':'internal','transports':['grpc','http2']}]}",
@@ -109,7 +109,7 @@ class PolicyEvaluatorTest {
                         + "Allow one of http3+raw, http2+raw, http1+raw, or enable another transport.; "
                         + "{'endpoints':[{'name':'/metrics','encodings':['json']}]}",
                 "nothing-preferred-served; WARNING; meshkit.v1.PeerService; Enable and allow HTTP/3"
-                + " or gRPC for this endpoint.; "
+                        + " or gRPC for this endpoint.; "
                         + "{'endpoints':[{'name':'meshkit.v1.PeerService','transports':['http1']}]}",
                 "downgrade-allowed; INFO; meshkit.v1.PeerService; To refuse them, restrict category control-plane.; {}",
                 "refused; INFO; meshkit.v1.PeerService; ``; {'categories':[" + STRICT + "]}",
@@ -138,7 +138,7 @@ class PolicyEvaluatorTest {
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2027-06-03T00:00:00Z'}]}",
                 "exception-expires-soon; WARNING; exceptions[0]; Extend it, or calls that depend on"
-                + " it will be refused after that time.; "
+                        + " it will be refused after that time.; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2026-06-10T00:00:00Z'}]}",
             })
@@ -164,7 +164,7 @@ class PolicyEvaluatorTest {
                 "exceptions[0].approved_by; Did you mean approvedBy?; {'exceptions':[{'approved_by':'a'}]}",
                 "categories; Specify a list of objects.; {'categories':{}}",
                 "categories[0].transports; Specify a list such as [\"http3\", \"grpc\"].;"
-                + " {'categories':[{'transports':[3]}]}",
+                        + " {'categories':[{'transports':[3]}]}",
             })
     void reader_unknownOrMalformedMember_isFound(String subject, String hint, String json) {
         assertThat(PolicyReader.read(struct(json)).findings()).anySatisfy(finding -> {

@@ -14,7 +14,6 @@ final class Plot {
     /** Keeps a rounding error at an exact power of ten from adding a decade. */
     private static final double ROUNDING_MARGIN = 1e-9;
 
-
     private static final int PANEL_WIDTH = 430;
     private static final int HEIGHT = 320;
     private static final int MARGIN_LEFT = 62;

@@ -89,7 +89,12 @@ public final class ShardGrowthBenchmark {
                         NO_ARRIVALS,
                         plan.warmup(),
                         plan.duration(),
-                        WARMUP_ROUNDS, ROUNDS, shards, plan.valueBytes(), WATCHERS), NO_FIXED_TARGETS,
+                        WARMUP_ROUNDS,
+                        ROUNDS,
+                        shards,
+                        plan.valueBytes(),
+                        WATCHERS),
+                NO_FIXED_TARGETS,
                 context.progress());
         Target target = Target.withExistingKeys(TARGET_NAME, driver, context.nodes());
         for (Workload workload : plan.workloads()) {

@@ -1,7 +1,7 @@
 package io.meshkit.bench.run.growth;
+
 import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
-
 import io.meshkit.api.RegistryException;
 import io.meshkit.bench.run.loop.BulkOperations;
 import io.meshkit.bench.run.watch.WatchSample;
@@ -93,7 +93,9 @@ public final class WatcherGrowthBenchmark {
             return new WatchStep(watchers, namespaces, idle, sample, "", clientRss());
         } catch (RegistryException | IllegalStateException e) {
             String message = String.valueOf(e.getMessage());
-            boolean limitReached = e instanceof RegistryException error ? error.code() == ErrorCode.OVERLOADED : Status.fromThrowable(e).getCode() == Status.Code.RESOURCE_EXHAUSTED;
+            boolean limitReached = e instanceof RegistryException error
+                    ? error.code() == ErrorCode.OVERLOADED
+                    : Status.fromThrowable(e).getCode() == Status.Code.RESOURCE_EXHAUSTED;
             String failure = limitReached ? message + ". " + WATCHERS_MAX_HINT : message;
             return new WatchStep(watchers, namespaces, idle, null, failure, clientRss());
         }

@@ -1,22 +1,13 @@
 package io.meshkit.bench.run.loop;
 
-import io.meshkit.api.RegistryException;
 import io.meshkit.bench.systems.AsyncOperation;
-import io.meshkit.bench.systems.Failures;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
-import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClosedLoop implements MeasurementWindow.Loop {
     private static final long ERROR_PAUSE_MS = 10;
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
-    
 
     /** The measured operation. Its future completes with the number of retries that it needed. */
     private final AsyncOperation operation;
@@ -42,7 +32,6 @@ public final class ClosedLoop implements MeasurementWindow.Loop {
     private final Phaser activeSlots = new Phaser(1);
 
     private volatile boolean stopping;
-    
 
     public ClosedLoop(AsyncOperation operation) {
         this(operation, CompletableFuture.delayedExecutor(ERROR_PAUSE_MS, TimeUnit.MILLISECONDS));

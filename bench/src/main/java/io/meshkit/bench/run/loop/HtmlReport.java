@@ -207,7 +207,8 @@ public final class HtmlReport {
         }
         // The cell is marked as a good result if the registry is faster.
         return new StatusCell(
-                String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", ratio.medianRatio(), ratio.minRatio(), ratio.maxRatio()),
+                String.format(
+                        Locale.ROOT, "%.2f (%.2f to %.2f)", ratio.medianRatio(), ratio.minRatio(), ratio.maxRatio()),
                 ratio.medianRatio() > 1);
     }
 

@@ -2,13 +2,8 @@ package io.meshkit.bench.run.loop;
 
 import io.meshkit.bench.systems.AsyncOperation;
 import java.time.Duration;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
-import org.HdrHistogram.Recorder;
 
 /**
  * Generates open-loop benchmark load: it starts operations at a fixed rate, whether or not earlier ones have completed.
@@ -23,14 +18,12 @@ public final class SteadyLoop implements MeasurementWindow.Loop {
     private static final int IN_FLIGHT_MAX = 50_000;
 
     private static final long DRAIN_MS = 15_000;
-    
 
     private final int perSecond;
     private final WindowRecorder recorder = WindowRecorder.uncapped();
     private final Semaphore slots = new Semaphore(IN_FLIGHT_MAX);
     private final long startNanos = System.nanoTime();
     private volatile boolean stopping;
-    
 
     /** Creates a loop whose schedule begins now. */
     SteadyLoop(int perSecond) {
@@ -83,8 +76,6 @@ public final class SteadyLoop implements MeasurementWindow.Loop {
             slots.release();
         });
     }
-
-    
 
     @Override
     public void beginWindow() {

@@ -1,11 +1,12 @@
 package io.meshkit.bench.run.loop;
-import org.HdrHistogram.Recorder;
-import io.meshkit.bench.systems.Failures;
-import java.util.TreeMap;
-import java.util.Map;
+
 import io.meshkit.api.RegistryException;
+import io.meshkit.bench.systems.Failures;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.HdrHistogram.Recorder;
 
 /** Records the latencies, retries and errors of a load generator. Any thread may record; one controls the window. */
 final class WindowRecorder {
@@ -68,7 +69,8 @@ final class WindowRecorder {
     OperationStats endWindow(Drain drain) throws InterruptedException {
         OperationStats window = endWindow();
         drain.await();
-        return new OperationStats(window.latencyNanos(), window.elapsedNanos(), window.retries(), new TreeMap<>(errors));
+        return new OperationStats(
+                window.latencyNanos(), window.elapsedNanos(), window.retries(), new TreeMap<>(errors));
     }
 
     OperationStats endWindow() {

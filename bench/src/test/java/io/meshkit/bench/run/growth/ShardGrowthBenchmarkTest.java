@@ -1,9 +1,9 @@
 package io.meshkit.bench.run.growth;
-import io.grpc.Status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Status;
 import io.meshkit.api.RegistryException;
 import io.meshkit.bench.run.MapDriver;
 import io.meshkit.bench.run.quorum.LocalNodes;

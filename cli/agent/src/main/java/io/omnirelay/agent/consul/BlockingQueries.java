@@ -1,6 +1,5 @@
 package io.omnirelay.agent.consul;
 
-import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.Reply;
 import io.omnirelay.agent.consul.http.Request;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.omnirelay.agent.consul;
 
 import io.meshkit.v1.Peer;
-import io.omnirelay.agent.consul.http.ApiException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

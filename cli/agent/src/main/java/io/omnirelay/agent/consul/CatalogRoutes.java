@@ -4,7 +4,6 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.omnirelay.agent.consul.Instance.Check;
 import io.omnirelay.agent.consul.Instance.Node;
-import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.Reply;
 import io.omnirelay.agent.consul.http.Request;
 import io.omnirelay.agent.consul.http.Route;

@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.util.Durations;
 import io.meshkit.v1.ProbeSpec;
 import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.supervise.HealthChecks;
 import java.time.Duration;
 import java.util.ArrayList;

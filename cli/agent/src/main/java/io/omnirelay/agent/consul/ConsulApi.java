@@ -1,6 +1,5 @@
 package io.omnirelay.agent.consul;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.omnirelay.agent.consul.http.ApiException;
@@ -97,7 +96,9 @@ public final class ConsulApi implements AutoCloseable {
             if (api != null) {
                 api.close();
             }
-            throw e instanceof BindException ? ConsulErrors.apiBindFailed(settings, e) : ConsulErrors.unusableDirectory(settings.directory(), e);
+            throw e instanceof BindException
+                    ? ConsulErrors.apiBindFailed(settings, e)
+                    : ConsulErrors.unusableDirectory(settings.directory(), e);
         }
     }
 
@@ -156,8 +157,7 @@ public final class ConsulApi implements AutoCloseable {
         Route route = routes.stream()
                 .filter(each -> each.matches(request))
                 .findFirst()
-                .orElseThrow(
-                        () -> ConsulErrors.unsupportedEndpoint(request));
+                .orElseThrow(() -> ConsulErrors.unsupportedEndpoint(request));
         if (oldConsul == null && route.method().equals("GET")) {
             registry.requireAccepted();
         }

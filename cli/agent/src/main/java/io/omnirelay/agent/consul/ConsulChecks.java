@@ -26,7 +26,7 @@ final class ConsulChecks {
             "",
             Instance.CRITICAL,
             "The instance was deregistered only in Consul."
-                        + " Deregister it from this agent too, or register it again.",
+                    + " Deregister it from this agent too, or register it again.",
             false);
 
     /** Null if Consul has never had the instance. */
@@ -84,8 +84,7 @@ final class ConsulChecks {
                                 : "Send its definition to /v1/agent/check/register on its host."));
             } else if (current && ours.hasExpired() && !consuls.status().equals(Instance.CRITICAL)) {
                 merged.put(consuls.id(), consuls);
-                gaps.add(
-                        subject + " receives its TTL updates only in Consul."
+                gaps.add(subject + " receives its TTL updates only in Consul."
                         + " Configure the application to send them to this agent's port.");
             } else if (current && !ours.isTtl() && !ours.status().equals(consuls.status())) {
                 merged.put(consuls.id(), consuls);

@@ -1,7 +1,5 @@
 package io.omnirelay.agent.consul;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.dns.DnsListener;
 import io.meshkit.dns.DnsResponder;
 import io.omnirelay.agent.consul.http.PassedRequests;

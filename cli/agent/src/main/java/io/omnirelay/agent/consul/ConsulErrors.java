@@ -1,15 +1,16 @@
 package io.omnirelay.agent.consul;
-import java.time.Duration;
-import java.util.List;
-import io.meshkit.api.ErrorCode;
-import io.omnirelay.agent.consul.http.Request;
-import java.nio.file.Path;
+
 import com.google.gson.JsonParseException;
-import java.io.IOException;
-import io.omnirelay.cli.output.FileErrors;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.PassedRequests;
-import io.meshkit.api.RegistryException;
+import io.omnirelay.agent.consul.http.Request;
+import io.omnirelay.cli.output.FileErrors;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 
 /** The errors of the agent's Consul API. An {@link ApiException}'s message is a whole response body, so it consists of full sentences. */
 final class ConsulErrors {
@@ -18,15 +19,27 @@ final class ConsulErrors {
     // Starting
 
     static RegistryException apiBindFailed(ConsulSettings settings, IOException cause) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "cannot serve the Consul API on " + settings + ": " + cause.getMessage(), "If Consul is using this port, move Consul to another one, as docs/guides/consul.md describes.", cause);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "cannot serve the Consul API on " + settings + ": " + cause.getMessage(),
+                "If Consul is using this port, move Consul to another one, as docs/guides/consul.md describes.",
+                cause);
     }
 
     static RegistryException dnsBindFailed(IOException cause) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "cannot serve Consul's DNS names: " + cause.getMessage(), "If Consul is using this port, restart Consul with -dns-port 18600.", cause);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "cannot serve Consul's DNS names: " + cause.getMessage(),
+                "If Consul is using this port, restart Consul with -dns-port 18600.",
+                cause);
     }
 
     static RegistryException unusableDirectory(Path directory, IOException cause) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "cannot use the directory " + directory + ": " + FileErrors.reason(cause), "Each agent needs a writable --consul-data directory and a --consul-node of its own.", cause);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "cannot use the directory " + directory + ": " + FileErrors.reason(cause),
+                "Each agent needs a writable --consul-data directory and a --consul-node of its own.",
+                cause);
     }
 
     // Access
@@ -40,12 +53,17 @@ final class ConsulErrors {
     }
 
     static ApiException hostNameNotAllowed() {
-        return new ApiException(403, "This agent has no token, so it accepts only localhost or an IP address in the Host header."
+        return new ApiException(
+                403,
+                "This agent has no token, so it accepts only localhost or an IP address in the Host header."
                         + " To use a host name, start the agent with --consul-token-file.");
     }
 
     static ApiException credentialRejected(String reason) {
-        return new ApiException(403, "The registry rejected this agent's credential: " + reason + ". Create a new one with omnirelay mesh access grant.");
+        return new ApiException(
+                403,
+                "The registry rejected this agent's credential: " + reason
+                        + ". Create a new one with omnirelay mesh access grant.");
     }
 
     static RegistryException noPermissions() {
@@ -106,12 +124,16 @@ final class ConsulErrors {
     // Queries
 
     static ApiException tooStale(Duration staleness) {
-        return new ApiException(500, "The agent's cached data has been stale for " + staleness.toMillis() + " ms, which the request's consistent or max_stale parameter does not allow."
+        return new ApiException(
+                500,
+                "The agent's cached data has been stale for " + staleness.toMillis()
+                        + " ms, which the request's consistent or max_stale parameter does not allow."
                         + " Retry later, or omit the parameter.");
     }
 
     static ApiException tooManyBlockingQueries(int limit) {
-        return new ApiException(429, "This agent has reached its limit of " + limit + " blocking queries. Retry later.");
+        return new ApiException(
+                429, "This agent has reached its limit of " + limit + " blocking queries. Retry later.");
     }
 
     static ApiException queriedNameTooLong(int limit) {
@@ -119,15 +141,23 @@ final class ConsulErrors {
     }
 
     static ApiException cacheFull(String service) {
-        return new ApiException(500, "The agent's cache is full, so it cannot list the service " + service + ". See the agent's log for the cause.");
+        return new ApiException(
+                500,
+                "The agent's cache is full, so it cannot list the service " + service
+                        + ". See the agent's log for the cause.");
     }
 
     static ApiException catalogTooLarge(long limitBytes) {
-        return new ApiException(500, "The instances of all services exceed " + (limitBytes >> 20) + " MiB. Request one service at a time.");
+        return new ApiException(
+                500,
+                "The instances of all services exceed " + (limitBytes >> 20) + " MiB. Request one service at a time.");
     }
 
     static ApiException catalogNotLoaded(String source) {
-        return new ApiException(500, "The agent has not yet loaded the catalog from " + source + ". Retry later, or see the agent's log for the cause.");
+        return new ApiException(
+                500,
+                "The agent has not yet loaded the catalog from " + source
+                        + ". Retry later, or see the agent's log for the cause.");
     }
 
     static ApiException nodeWithoutInstances() {
@@ -135,11 +165,15 @@ final class ConsulErrors {
     }
 
     static ApiException sourceUnreachable() {
-        return new ApiException(500, "The registry or the old Consul agent is unreachable. See the agent's log for the cause.");
+        return new ApiException(
+                500, "The registry or the old Consul agent is unreachable. See the agent's log for the cause.");
     }
 
     static ApiException oldConsulReadFailed(String service) {
-        return new ApiException(500, "Failed to read the service " + service + " from the old Consul agent. Check that Consul is running, and that the token in"
+        return new ApiException(
+                500,
+                "Failed to read the service " + service
+                        + " from the old Consul agent. Check that Consul is running, and that the token in"
                         + " --consul-old-token-file may read the service.");
     }
 
@@ -198,11 +232,13 @@ final class ConsulErrors {
     }
 
     static ApiException definitionTooLarge(int checksMax) {
-        return ApiException.invalid("A service can have at most " + checksMax + " checks, and its definition at most 64 KiB of JSON.");
+        return ApiException.invalid(
+                "A service can have at most " + checksMax + " checks, and its definition at most 64 KiB of JSON.");
     }
 
     static ApiException tooManyServices(int limit) {
-        return new ApiException(429, "This agent has reached its limit of " + limit + " services. Deregister unused services.");
+        return new ApiException(
+                429, "This agent has reached its limit of " + limit + " services. Deregister unused services.");
     }
 
     static ApiException invalidMaintenanceRequest() {
@@ -210,7 +246,10 @@ final class ConsulErrors {
     }
 
     static ApiException registrationRejected(String service, RegistryException cause) {
-        return new ApiException(cause.code() == ErrorCode.INVALID_REQUEST ? 400 : 403, "The registry rejected this agent's registration of the service " + service + ": " + cause.detail().getMessage());
+        return new ApiException(
+                cause.code() == ErrorCode.INVALID_REQUEST ? 400 : 403,
+                "The registry rejected this agent's registration of the service " + service + ": "
+                        + cause.detail().getMessage());
     }
 
     static ApiException saveFailed(IOException cause) {
@@ -225,11 +264,12 @@ final class ConsulErrors {
 
     static ApiException scriptCheck() {
         return ApiException.invalid("Script checks are refused over HTTP, because any caller could run commands."
-                        + " Define the service with a command check in the agent's services file (--file).");
+                + " Define the service with a command check in the agent's services file (--file).");
     }
 
     static ApiException missingCheckType(List<String> types) {
-        return ApiException.invalid("A check needs either AliasService or one of the fields " + String.join(", ", types) + ". Script checks are not supported, and cause this error when the consul command sends them.");
+        return ApiException.invalid("A check needs either AliasService or one of the fields " + String.join(", ", types)
+                + ". Script checks are not supported, and cause this error when the consul command sends them.");
     }
 
     static ApiException reservedCheckId(String id) {
@@ -261,7 +301,8 @@ final class ConsulErrors {
     }
 
     static ApiException notTtlCheck(String checkId) {
-        return ApiException.invalid("The check " + checkId + " is not a TTL check. Only TTL checks accept status updates.");
+        return ApiException.invalid(
+                "The check " + checkId + " is not a TTL check. Only TTL checks accept status updates.");
     }
 
     static ApiException savedCheckUndefined(String checkId) {

@@ -2,7 +2,6 @@ package io.omnirelay.agent.consul;
 
 import com.google.gson.JsonObject;
 import io.omnirelay.agent.consul.filter.FilterParser;
-import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.Request;
 import java.util.List;
 import java.util.Map;

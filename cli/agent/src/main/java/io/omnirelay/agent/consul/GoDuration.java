@@ -1,6 +1,5 @@
 package io.omnirelay.agent.consul;
 
-import io.omnirelay.agent.consul.http.ApiException;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,10 +1,10 @@
 package io.omnirelay.agent.consul;
-import io.omnirelay.agent.supervise.CheckMessages;
 
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;
 import io.meshkit.v1.ProbeSpec;
 import io.omnirelay.agent.consul.Instance.Check;
+import io.omnirelay.agent.supervise.CheckMessages;
 import io.omnirelay.agent.supervise.HealthChecks;
 import java.time.Duration;
 import java.time.Instant;

@@ -117,8 +117,8 @@ final class PeerCache {
             log.accept("the cache has reached its limit of " + (bytesMax >> 20) + " MiB, so answers omit some peers of "
                     + eviction.cause()
                     + " (the largest user of the cache) and may ignore their routing rules; remove or"
-                        + " shrink those peers, or give the agent a credential for fewer services"
-                        + " (omnirelay mesh access grant --calls)");
+                    + " shrink those peers, or give the agent a credential for fewer services"
+                    + " (omnirelay mesh access grant --calls)");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.omnirelay.agent.consul;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.Watch;

@@ -14,7 +14,6 @@ import io.meshkit.v1.PeerDown;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RegisterPeerRequest;
-import io.omnirelay.agent.consul.http.ApiException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -143,8 +143,7 @@ final class Readiness {
             return ours.gaps();
         }
         return consuls == null
-                ? List.of(
-                        "Consul's catalog does not list it."
+                ? List.of("Consul's catalog does not list it."
                         + " Check that the MeshKit and Consul agents on its host use the same node name,"
                         + " and that their tokens are valid.")
                 : differences(
@@ -158,7 +157,8 @@ final class Readiness {
             return "Consul also lists it as " + service + ". Use one spelling of the name for all instances.";
         }
         if (!registry.mayDiscover(service)) {
-            return "This agent's credential may not discover " + service + ". Grant that with omnirelay mesh access grant --calls.";
+            return "This agent's credential may not discover " + service
+                    + ". Grant that with omnirelay mesh access grant --calls.";
         }
         if (!instance.hasCheck(Listing.NODE_CHECK.id())) {
             return "It was written directly to Consul's catalog. Register it with an agent, and remove that entry.";
@@ -169,7 +169,7 @@ final class Readiness {
             return "Its host has failed. Repair the host, or remove it with consul force-leave.";
         }
         return "It is registered only in Consul. Register it with its host's MeshKit agent."
-                        + " If that fails, see the agent's log.";
+                + " If that fails, see the agent's log.";
     }
 
     private static List<String> withConsulAlone(
@@ -249,8 +249,8 @@ final class Readiness {
                 || details.isSet("Watches")
                 || details.texts("HTTPAddrs").stream().anyMatch(address -> address.startsWith("unix:"))) {
             problems.add("Consul has watches, or listens on HTTPS or a Unix socket."
-                        + " Clients that use these bypass this agent."
-                        + " Point them at this agent, and remove those settings from Consul.");
+                    + " Clients that use these bypass this agent."
+                    + " Point them at this agent, and remove those settings from Consul.");
         }
         ConsulSettings.Dns dns = settings.dns();
         if (!details.isSet("DNSAddrs")) {
@@ -276,8 +276,8 @@ final class Readiness {
 
     private static void compare(List<String> problems, String option, Object ours, Object consuls) {
         if (!ours.equals(consuls)) {
-            problems.add(
-                    option + " is " + ours + ", but Consul has " + consuls + ". Restart the agent with Consul's value.");
+            problems.add(option + " is " + ours + ", but Consul has " + consuls
+                    + ". Restart the agent with Consul's value.");
         }
     }
 }

@@ -195,7 +195,8 @@ final class Registrations implements AutoCloseable {
     /** As in Consul, a check id belongs to the instance that has registered it last. */
     private void takeOver(String checkId, Registration next) {
         ownerOf(checkId).filter(owner -> owner != next).ifPresent(owner -> {
-            log.accept(owner.id() + ": check " + checkId + " was removed, because " + next.id() + " registered a check with the same id; use a unique id for each check");
+            log.accept(owner.id() + ": check " + checkId + " was removed, because " + next.id()
+                    + " registered a check with the same id; use a unique id for each check");
             owner.removeCheck(checkId);
             logFailure(owner, () -> commit(owner));
         });
@@ -308,7 +309,7 @@ final class Registrations implements AutoCloseable {
                 && checks.stream().anyMatch(check -> check.isCriticalForTooLong(now))
                 && registration.effective().firstCritical().isPresent()) {
             log.accept(id + ": deregistering, because a check has been critical for longer than"
-                        + " DeregisterCriticalServiceAfter");
+                    + " DeregisterCriticalServiceAfter");
             logFailure(registration, () -> deregister(id));
         } else if (registration.isDue(now)) {
             log.accept(id + ": "

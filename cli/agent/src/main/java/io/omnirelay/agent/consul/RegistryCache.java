@@ -14,7 +14,6 @@ import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
-import io.omnirelay.agent.consul.http.ApiException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

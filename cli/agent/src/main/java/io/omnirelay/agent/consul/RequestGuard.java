@@ -1,6 +1,5 @@
 package io.omnirelay.agent.consul;
 
-import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.Request;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -29,7 +29,9 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
                 .filter(check -> !Fields.isEmpty(check))
                 .toList();
         // Even an empty object asks for a sidecar.
-        if (new Fields(fields.object("Connect")).has("SidecarService")) { throw ConsulErrors.sidecarUnsupported(); }
+        if (new Fields(fields.object("Connect")).has("SidecarService")) {
+            throw ConsulErrors.sidecarUnsupported();
+        }
         fields.allowOnly("default", "Namespace", "Partition");
         fields.ignore("Token");
         fields.refuseOthers();
@@ -42,22 +44,42 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
     }
 
     private static void validate(Service service) {
-        if (service.name().isBlank()) { throw ConsulErrors.missingServiceName(); }
-        if (service.name().length() > NAME_CHARS_MAX || service.id().length() > NAME_CHARS_MAX) { throw ConsulErrors.nameOrIdTooLong(NAME_CHARS_MAX); }
-        if (service.port() > UINT16_MAX) { throw ConsulErrors.invalidPort(); }
-        if (List.of("0.0.0.0", "::", "[::]").contains(service.address())) { throw ConsulErrors.wildcardAddress(); }
+        if (service.name().isBlank()) {
+            throw ConsulErrors.missingServiceName();
+        }
+        if (service.name().length() > NAME_CHARS_MAX || service.id().length() > NAME_CHARS_MAX) {
+            throw ConsulErrors.nameOrIdTooLong(NAME_CHARS_MAX);
+        }
+        if (service.port() > UINT16_MAX) {
+            throw ConsulErrors.invalidPort();
+        }
+        if (List.of("0.0.0.0", "::", "[::]").contains(service.address())) {
+            throw ConsulErrors.wildcardAddress();
+        }
         for (String field : List.of("Kind", "Proxy", "Connect", "Ports")) {
-            if (service.extras().has(field)) { throw ConsulErrors.unsupportedServiceField(field); }
+            if (service.extras().has(field)) {
+                throw ConsulErrors.unsupportedServiceField(field);
+            }
         }
         Weights weights = service.weights();
-        if (weights.passing() < 1 || Math.max(weights.passing(), weights.warning()) > UINT16_MAX) { throw ConsulErrors.invalidWeights(); }
-        if (service.meta().size() > META_MAX) { throw ConsulErrors.tooManyMetaEntries(META_MAX); }
+        if (weights.passing() < 1 || Math.max(weights.passing(), weights.warning()) > UINT16_MAX) {
+            throw ConsulErrors.invalidWeights();
+        }
+        if (service.meta().size() > META_MAX) {
+            throw ConsulErrors.tooManyMetaEntries(META_MAX);
+        }
         service.meta().forEach((key, value) -> {
-            if (!key.matches("[\\w-]{1,128}")) { throw ConsulErrors.invalidMetaKey(); }
-            if (value.length() > META_VALUE_CHARS_MAX) { throw ConsulErrors.metaValueTooLong(META_VALUE_CHARS_MAX); }
+            if (!key.matches("[\\w-]{1,128}")) {
+                throw ConsulErrors.invalidMetaKey();
+            }
+            if (value.length() > META_VALUE_CHARS_MAX) {
+                throw ConsulErrors.metaValueTooLong(META_VALUE_CHARS_MAX);
+            }
         });
         for (JsonElement tagged : service.taggedAddresses().asMap().values()) {
-            if (!isAddress(new Fields(tagged))) { throw ConsulErrors.invalidTaggedAddress(); }
+            if (!isAddress(new Fields(tagged))) {
+                throw ConsulErrors.invalidTaggedAddress();
+            }
         }
     }
 
@@ -74,8 +96,6 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
             return false;
         }
     }
-
-    
 
     /** Returns the definition in the form that {@link #parse} and Consul accept, with the id and name of each check. */
     JsonObject toJson() {

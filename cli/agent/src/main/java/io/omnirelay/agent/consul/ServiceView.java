@@ -5,7 +5,6 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.omnirelay.agent.consul.Instance.Check;
 import io.omnirelay.agent.consul.Instance.Origin;
-import io.omnirelay.agent.consul.http.ApiException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

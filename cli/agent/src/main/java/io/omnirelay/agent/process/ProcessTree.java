@@ -1,6 +1,5 @@
 package io.omnirelay.agent.process;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.agent.process.Launch.Mode;
 import io.omnirelay.agent.process.ProcessTable.Entry;
@@ -98,7 +97,7 @@ public final class ProcessTree implements AutoCloseable {
                 var unused = TRACKER.addChild(watchdog.pid());
                 ProcessTree tree = start(launch, words, watchdog);
                 boolean isLongLived = launch.mode() != Mode.CHECK;
-            TRACKER.add(tree, isLongLived);
+                TRACKER.add(tree, isLongLived);
                 return tree;
             } catch (IOException e) {
                 throw ProcessErrors.startFailed(launch.command(), e);
@@ -157,8 +156,6 @@ public final class ProcessTree implements AutoCloseable {
             throw ProcessErrors.startFailed(command, e);
         }
     }
-
-    
 
     /** Runs the task when the root process has exited. The task must not block. */
     public void onExit(Runnable task) {
@@ -315,7 +312,11 @@ public final class ProcessTree implements AutoCloseable {
             }
             closed = true;
             TRACKER.remove(this);
-            if (killRemaining) { watchdog.killAndExit(); } else { watchdog.release(); }
+            if (killRemaining) {
+                watchdog.killAndExit();
+            } else {
+                watchdog.release();
+            }
             if (hadTerminal) {
                 Terminal.takeBack(members);
             }

@@ -1,6 +1,5 @@
 package io.omnirelay.agent.process;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.io.IOException;
 import java.lang.foreign.Arena;

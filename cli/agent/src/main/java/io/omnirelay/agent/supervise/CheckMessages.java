@@ -1,4 +1,5 @@
 package io.omnirelay.agent.supervise;
+
 import io.meshkit.v1.ProbeResult;
 
 /**

@@ -2,9 +2,9 @@ package io.omnirelay.agent.supervise;
 
 import io.meshkit.probes.Probe;
 import io.meshkit.probes.ProbeParams;
-import io.omnirelay.cli.platform.Platform;
 import io.omnirelay.agent.process.Launch;
 import io.omnirelay.agent.process.ProcessTree;
+import io.omnirelay.cli.platform.Platform;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

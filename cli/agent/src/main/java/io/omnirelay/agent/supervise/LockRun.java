@@ -139,8 +139,6 @@ public final class LockRun implements WrappedRun {
         }
     }
 
-    
-
     /** Returns the campaign's handle, or null if a signal has arrived and the registry does not answer soon. */
     private @Nullable LeadershipHandle awaitUnlessStopped(Future<LeadershipHandle> campaign)
             throws InterruptedException {
@@ -179,8 +177,6 @@ public final class LockRun implements WrappedRun {
     private boolean hasTimedOut() {
         return acquireTimeout != null && System.nanoTime() - startNanos >= acquireTimeout.toNanos();
     }
-
-    
 
     private void takePendingSignal() throws InterruptedException {
         pause(0);

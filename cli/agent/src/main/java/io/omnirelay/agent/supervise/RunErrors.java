@@ -1,4 +1,5 @@
 package io.omnirelay.agent.supervise;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 
@@ -7,11 +8,17 @@ final class RunErrors {
     private RunErrors() {}
 
     static RegistryException registrationRejected(String serviceId, RegistryException cause) {
-        return new RegistryException(cause.detail().toBuilder().setMessage("cannot register " + serviceId + ": " + cause.detail().getMessage()).build());
+        return new RegistryException(cause.detail().toBuilder()
+                .setMessage(
+                        "cannot register " + serviceId + ": " + cause.detail().getMessage())
+                .build());
     }
 
     static RegistryException lockHeld(String scope, String message) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, message, "The command was not run. To see the holder, run: omnirelay mesh leaders status " + scope);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                message,
+                "The command was not run. To see the holder, run: omnirelay mesh leaders status " + scope);
     }
 
     static RegistryException lockWaitTimedOut(String scope) {
@@ -19,11 +26,17 @@ final class RunErrors {
     }
 
     static RegistryException lockLost(String scope) {
-        return RegistryException.of(ErrorCode.LEASE_EXPIRED, "the command was stopped, because the lease of lock " + scope + " was revoked or could not be renewed", "Check the quorum with omnirelay doctor. To tolerate longer outages, increase --ttl.");
+        return RegistryException.of(
+                ErrorCode.LEASE_EXPIRED,
+                "the command was stopped, because the lease of lock " + scope + " was revoked or could not be renewed",
+                "Check the quorum with omnirelay doctor. To tolerate longer outages, increase --ttl.");
     }
 
     static RegistryException lockForbidden(String scope, RegistryException cause) {
-        return withHint(cause, "An administrator can allow this lock: omnirelay mesh access grant NAME --lock " + scope + " --context-out DIR");
+        return withHint(
+                cause,
+                "An administrator can allow this lock: omnirelay mesh access grant NAME --lock " + scope
+                        + " --context-out DIR");
     }
 
     static RegistryException registryUnavailable(RegistryException cause) {

@@ -3,9 +3,9 @@ package io.omnirelay.agent.supervise;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ProbeSpec;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.input.Faults;
 import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.input.YamlText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +135,10 @@ final class ServicesFile {
                     headers.add(key(header) + ": " + text(header.getValueNode()).strip());
                 }
             } else {
-                errors.add(field.getValueNode(), path + ".headers", "must map header names to strings, as in {Host: shop}");
+                errors.add(
+                        field.getValueNode(),
+                        path + ".headers",
+                        "must map header names to strings, as in {Host: shop}");
             }
         }
         ProbeSpec.Builder check = ProbeSpec.newBuilder();

@@ -1,11 +1,8 @@
 package io.omnirelay.agent.supervise;
-import java.util.function.Supplier;
-
-import io.meshkit.client.MeshKitClient;
 
 import io.omnirelay.agent.process.NativeSignals;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One supervised run of a user's command, as by {@code mesh run} or {@code mesh lock}. The CLI stays the command's
@@ -25,16 +22,19 @@ public interface WrappedRun {
      * Runs the command, closes the connection, and returns the command's exit code. If SIGINT has ended the command, this
      * process ends by SIGINT too, so that a calling script stops.
      */
-    static int execute(Supplier<WrappedRun> runFactory, List<String> command, Runnable closeConnection) throws InterruptedException {
-WrappedRun run;
-int exitCode;
-try {
-run = runFactory.get();
+    static int execute(Supplier<WrappedRun> runFactory, List<String> command, Runnable closeConnection)
+            throws InterruptedException {
+        WrappedRun run;
+        int exitCode;
+        try {
+            run = runFactory.get();
             try (Signals _ = Signals.forCommand(run::signal)) {
                 exitCode = run.run(command);
             }
-        } finally { closeConnection.run(); }
-if (run.wasInterrupted()) {
+        } finally {
+            closeConnection.run();
+        }
+        if (run.wasInterrupted()) {
             NativeSignals.exitByInterrupt();
         }
         return exitCode;

@@ -106,7 +106,9 @@ final class Anchors {
             height = Math.max(height, expand(child).height() + 1);
         }
         if (height > 2 * YamlText.DEPTH_MAX) {
-            fail(node, "this value is more than " + 2 * YamlText.DEPTH_MAX + " levels deep after expanding its aliases");
+            fail(
+                    node,
+                    "this value is more than " + 2 * YamlText.DEPTH_MAX + " levels deep after expanding its aliases");
         }
         ancestors.remove(node);
         Size size = new Size(nodes, chars, height);

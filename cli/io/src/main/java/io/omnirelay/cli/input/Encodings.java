@@ -1,7 +1,5 @@
 package io.omnirelay.cli.input;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;

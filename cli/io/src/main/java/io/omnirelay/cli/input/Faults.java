@@ -1,6 +1,5 @@
 package io.omnirelay.cli.input;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.json.Suggestions;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
 package io.omnirelay.cli.input;
-import java.io.IOException;
-import io.omnirelay.cli.output.FileErrors;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.FileErrors;
+import java.io.IOException;
 import java.nio.charset.Charset;
 
 /** The errors for input files that cannot be read or parsed. {@link OptionValues} has those for options. */
@@ -22,8 +23,8 @@ public final class InputErrors {
                 ErrorCode.INVALID_REQUEST,
                 file + " is not valid " + charset + " in line " + line,
                 "Find out its encoding, such as windows-1252, windows-1251, gbk or shift_jis, and convert it with"
-                            + " iconv -f ENCODING -t utf-8. Check that line afterwards, because a wrong encoding garbles"
-                            + " the text without an error.");
+                        + " iconv -f ENCODING -t utf-8. Check that line afterwards, because a wrong encoding garbles"
+                        + " the text without an error.");
     }
 
     static RegistryException tooLarge(String file, int bytesMax) {
@@ -34,10 +35,7 @@ public final class InputErrors {
     }
 
     static RegistryException empty(String file) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                file + " is empty",
-                "Provide YAML or JSON content.");
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, file + " is empty", "Provide YAML or JSON content.");
     }
 
     static RegistryException malformed(String file, String syntaxError) {
@@ -49,8 +47,6 @@ public final class InputErrors {
 
     public static RegistryException invalidContent(String file, String problems) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                file + ": " + problems,
-                "Nothing was sent. Correct the file.");
+                ErrorCode.INVALID_REQUEST, file + ": " + problems, "Nothing was sent. Correct the file.");
     }
 }

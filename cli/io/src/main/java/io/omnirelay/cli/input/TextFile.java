@@ -1,8 +1,6 @@
 package io.omnirelay.cli.input;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.internal.files.TemporaryFile;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * copied to a temporary file, which {@link #close} deletes. UTF-8, UTF-16 and UTF-32 are detected.
  */
 public final class TextFile implements AutoCloseable {
-    
+
     private static final int SMALL_BYTES_MAX = 2 << 20;
 
     private final String name;

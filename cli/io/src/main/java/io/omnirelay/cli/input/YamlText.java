@@ -1,8 +1,6 @@
 package io.omnirelay.cli.input;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.ConfigFormat;
 import io.omnirelay.transport.internal.formats.JsonNodeParser;
 import io.omnirelay.transport.internal.formats.LineLimitingReader;
 import io.omnirelay.transport.internal.formats.TextLimits;

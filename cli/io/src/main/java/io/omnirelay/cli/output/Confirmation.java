@@ -1,6 +1,5 @@
 package io.omnirelay.cli.output;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.io.BufferedReader;
 import java.io.IOException;

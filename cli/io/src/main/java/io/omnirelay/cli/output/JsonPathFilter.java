@@ -10,8 +10,6 @@ import com.jayway.jsonpath.Option;
 import com.jayway.jsonpath.Predicate.PredicateContext;
 import com.jayway.jsonpath.spi.json.GsonJsonProvider;
 import com.jayway.jsonpath.spi.mapper.GsonMappingProvider;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.JsonPathQuery.Scope;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.util.List;

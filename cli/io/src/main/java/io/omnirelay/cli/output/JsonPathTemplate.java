@@ -2,7 +2,6 @@ package io.omnirelay.cli.output;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.JsonPathQuery.Scope;
 import io.omnirelay.transport.internal.formats.JsonTrees;

@@ -1,10 +1,11 @@
 package io.omnirelay.cli.output;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 
 /** The errors of output files, output formats and confirmation prompts. */
 final class OutputErrors {
@@ -27,11 +28,7 @@ final class OutputErrors {
     }
 
     static RegistryException fileExists(Path file, IOException cause) {
-        return RegistryException.of(
-                ErrorCode.ALREADY_EXISTS,
-                file + " already exists",
-                "Specify a new file.",
-                cause);
+        return RegistryException.of(ErrorCode.ALREADY_EXISTS, file + " already exists", "Specify a new file.", cause);
     }
 
     static RegistryException filterFailed(String filter, RuntimeException cause) {

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.output;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.PlatformFiles;
 import io.omnirelay.internal.files.PlatformFiles.Permissions;

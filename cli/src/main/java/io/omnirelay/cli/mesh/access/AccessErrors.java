@@ -1,10 +1,11 @@
 package io.omnirelay.cli.mesh.access;
-import java.time.Duration;
-import java.io.IOException;
-import java.nio.file.Path;
-import io.omnirelay.cli.output.FileErrors;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.FileErrors;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 
 /** The errors of the {@code mesh access} commands. */
 final class AccessErrors {
@@ -86,7 +87,7 @@ final class AccessErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "the leader did not accept the restore request " + requestFile + " within " + wait.toSeconds() + " s",
                 "Run this on the leader's machine, or on each machine in turn. If a node rejected the file, its"
-                                    + " log says why.");
+                        + " log says why.");
     }
 
     static RegistryException restoreRequestNotWritable(Path requestFile, IOException cause) {

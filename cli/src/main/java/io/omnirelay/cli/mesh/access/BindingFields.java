@@ -1,9 +1,9 @@
 package io.omnirelay.cli.mesh.access;
 
 import io.meshkit.v1.Binding;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.RegistryClock;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import java.util.Map;

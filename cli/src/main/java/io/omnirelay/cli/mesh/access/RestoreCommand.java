@@ -1,7 +1,5 @@
 package io.omnirelay.cli.mesh.access;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.internal.secrets.Sha256;
 import io.omnirelay.internal.secrets.Tokens;

@@ -8,7 +8,6 @@ import io.meshkit.v1.ListRolesRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutRoleRequest;
 import io.meshkit.v1.Role;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;

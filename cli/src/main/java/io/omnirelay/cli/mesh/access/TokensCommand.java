@@ -12,10 +12,10 @@ import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.RenewTokenRequest;
 import io.meshkit.v1.RevokeTokenBatchRequest;
 import io.meshkit.v1.RevokeTokenRequest;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.TokenIssuer;
@@ -192,11 +192,11 @@ public final class TokensCommand {
 
     private static void revokeUndelivered(Session session, IssueTokenResponse issueResponse) {
         session.call(
-                                AccessServiceGrpc.getRevokeTokenMethod(),
-                                RevokeTokenRequest.newBuilder()
-                                        .setId(issueResponse.getToken().getId())
-                                        .build(),
-                                TokenIssuer.REVOKE_OPTIONS);
+                AccessServiceGrpc.getRevokeTokenMethod(),
+                RevokeTokenRequest.newBuilder()
+                        .setId(issueResponse.getToken().getId())
+                        .build(),
+                TokenIssuer.REVOKE_OPTIONS);
     }
 
     @Command(

@@ -10,9 +10,9 @@ import io.meshkit.v1.GetAuditEntryResponse;
 import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.PageRequest;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.tables.Tables;
@@ -209,7 +209,8 @@ public final class AuditCommand {
             CountAuditResponse count = walk.count();
             long newestRevision = AuditWalk.newestRevision(count);
             if (to > newestRevision) {
-                throw OptionValues.invalid("--to", Long.toString(to), "a revision up to " + newestRevision + ", which is the newest");
+                throw OptionValues.invalid(
+                        "--to", Long.toString(to), "a revision up to " + newestRevision + ", which is the newest");
             }
             AuditWalk.Revisions periodRevisions = walk.revisionsMatching(period.toListRequest(session.clock()), count);
             long first = from == 0 ? periodRevisions.from() : Math.max(from, periodRevisions.from());

@@ -99,7 +99,8 @@ public final class EventsCommand implements Callable<Integer> {
         Format format = mesh.global().format();
         WatchView view = format == Format.TABLE ? new EventView(mesh.streams()) : new LineView(mesh.streams(), format);
         // After a compaction, reload the state only with --initial-state; otherwise fail rather than skip changes.
-        return WatchRun.run(mesh, request, initialState ? WatchRun.OnCompaction.RELOAD : WatchRun.OnCompaction.FAIL, view);
+        return WatchRun.run(
+                mesh, request, initialState ? WatchRun.OnCompaction.RELOAD : WatchRun.OnCompaction.FAIL, view);
     }
 
     private WatchOptions.Builder startOptions() {

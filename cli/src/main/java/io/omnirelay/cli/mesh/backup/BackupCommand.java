@@ -4,10 +4,10 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.common.Session;
 import io.omnirelay.agent.supervise.TokenRenewal;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.backup.BackupSaver;
 import io.omnirelay.cli.output.FileErrors;
@@ -120,7 +120,10 @@ public final class BackupCommand {
         }
         Streams streams = mesh.streams();
         if (isStandardOutput && streams.outTerminal()) {
-            throw RegistryException.of(ErrorCode.INVALID_REQUEST, "cannot write a backup to a terminal, because a backup is binary", "Specify a file, or redirect standard output to a pipe or a file.");
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot write a backup to a terminal, because a backup is binary",
+                    "Specify a file, or redirect standard output to a pipe or a file.");
         }
         try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT);
                 TokenRenewal _ = new TokenRenewal(session.client())) {

@@ -12,9 +12,9 @@ import io.meshkit.v1.RestoreBegin;
 import io.meshkit.v1.RestoreResponse;
 import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.backup.AccessChanges;
 import io.omnirelay.cli.ops.backup.BackupRestorer;
@@ -270,7 +270,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
                 currentRecords.forEach(changes::addCurrent);
             }
         } catch (RegistryException e) {
-            return List.of("access: failed to list the permissions that the restore changes: " + e.detail().getMessage());
+            return List.of("access: failed to list the permissions that the restore changes: "
+                    + e.detail().getMessage());
         } catch (RecordScan.ConnectionLostException e) {
             throw e.reason();
         }

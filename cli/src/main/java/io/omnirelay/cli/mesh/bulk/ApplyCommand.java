@@ -1,7 +1,7 @@
 package io.omnirelay.cli.mesh.bulk;
-import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 
 import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 import io.omnirelay.cli.ops.imports.Importer.OnExisting;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -33,6 +33,8 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return flags.run(mesh, file, OnExisting.UPDATE, dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES).exitCode();
+        return flags.run(
+                        mesh, file, OnExisting.UPDATE, dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES)
+                .exitCode();
     }
 }

@@ -1,10 +1,10 @@
 package io.omnirelay.cli.mesh.bulk;
-import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 
 import io.omnirelay.cli.adapters.RecordAdapters;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.file.KeyValueExport;
 import io.omnirelay.cli.file.Records;
+import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 import io.omnirelay.cli.mesh.config.ConfigCommand;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;
@@ -79,9 +79,15 @@ public final class ConfigImportCommand implements Callable<Integer> {
         }
         if (format != null
                 && (!format.matches("(?i)ya?ml|properties") || sourceSystem.equals("etcd") || targetDocument != null)) {
-            throw OptionValues.invalid("--format", format, "yaml or properties, and only with --from consul-kv and without --into");
+            throw OptionValues.invalid(
+                    "--format", format, "yaml or properties, and only with --from consul-kv and without --into");
         }
-        return flags.run(config.mesh(), file, this::readRecords, mode.onExisting(), mode.dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES)
+        return flags.run(
+                        config.mesh(),
+                        file,
+                        this::readRecords,
+                        mode.onExisting(),
+                        mode.dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES)
                 .exitCode();
     }
 

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.mesh.bulk;
-import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 
 import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
 import io.omnirelay.cli.ops.imports.ImportSummary;
 import io.omnirelay.cli.ops.imports.Importer.OnExisting;

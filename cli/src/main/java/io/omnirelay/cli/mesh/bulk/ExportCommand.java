@@ -92,9 +92,8 @@ public final class ExportCommand implements Callable<Integer> {
             }
             if (mesh.global().readOptions().getLevel() == ReadLevel.READ_LEVEL_LOCAL) {
                 streams.err()
-                        .println(
-                                "note: an import resets fencing tokens and owner epochs to 1. To replace a quorum"
-                                        + " that has lost its majority, use: omnirelay quorum recover");
+                        .println("note: an import resets fencing tokens and owner epochs to 1. To replace a quorum"
+                                + " that has lost its majority, use: omnirelay quorum recover");
             }
             RecordClient recordClient =
                     new RecordClient(session.client(), session.settings(), session::withReadOptions);

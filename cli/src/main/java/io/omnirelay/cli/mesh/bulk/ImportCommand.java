@@ -1,7 +1,7 @@
 package io.omnirelay.cli.mesh.bulk;
-import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 
 import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

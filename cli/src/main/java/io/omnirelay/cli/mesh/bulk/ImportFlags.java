@@ -3,11 +3,11 @@ package io.omnirelay.cli.mesh.bulk;
 import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.file.Records;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.services.RoleNotes;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
@@ -84,12 +84,7 @@ final class ImportFlags {
      * @param file the file name for the default audit reason
      * @param source opens the file
      */
-    ImportSummary run(
-            MeshCommand mesh,
-            String file,
-            Supplier<Records> source,
-            OnExisting onExisting,
-            Action action) {
+    ImportSummary run(MeshCommand mesh, String file, Supplier<Records> source, OnExisting onExisting, Action action) {
         if (concurrency < 1 || concurrency > 1024) {
             throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "a number from 1 to 1024");
         }

@@ -1,8 +1,6 @@
 package io.omnirelay.cli.mesh.bulk;
-import io.omnirelay.cli.input.OptionValues;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.ops.imports.Importer.OnExisting;
 import picocli.CommandLine.Option;
 

@@ -17,9 +17,9 @@ import io.meshkit.v1.RevokeJoinTokenBatchRequest;
 import io.meshkit.v1.RevokeJoinTokenRequest;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.cli.common.Hosts;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
@@ -232,11 +232,11 @@ public final class BootstrapCommand {
 
     private static void revokeUndelivered(Session session, IssueJoinTokenResponse issueResponse) {
         session.call(
-                                BootstrapServiceGrpc.getRevokeJoinTokenMethod(),
-                                RevokeJoinTokenRequest.newBuilder()
-                                        .setId(issueResponse.getJoinToken().getId())
-                                        .build(),
-                                TokenIssuer.REVOKE_OPTIONS);
+                BootstrapServiceGrpc.getRevokeJoinTokenMethod(),
+                RevokeJoinTokenRequest.newBuilder()
+                        .setId(issueResponse.getJoinToken().getId())
+                        .build(),
+                TokenIssuer.REVOKE_OPTIONS);
     }
 
     private static ByteString parseSha256(String hex) {

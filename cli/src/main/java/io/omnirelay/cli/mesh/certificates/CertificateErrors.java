@@ -1,9 +1,10 @@
 package io.omnirelay.cli.mesh.certificates;
-import java.io.IOException;
-import java.nio.file.Path;
-import io.omnirelay.cli.output.FileErrors;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.FileErrors;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /** The errors of the {@code mesh bootstrap} commands. */
 final class CertificateErrors {
@@ -41,7 +42,8 @@ final class CertificateErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "exactly one of ID and --batch is required",
-                "Specify either a token's id or --batch. To list the tokens, run: omnirelay mesh bootstrap" + " tokens");
+                "Specify either a token's id or --batch. To list the tokens, run: omnirelay mesh bootstrap"
+                        + " tokens");
     }
 
     static RegistryException invalidCertificateSelection() {

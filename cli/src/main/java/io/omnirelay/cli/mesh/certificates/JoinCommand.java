@@ -1,8 +1,6 @@
 package io.omnirelay.cli.mesh.certificates;
 
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;

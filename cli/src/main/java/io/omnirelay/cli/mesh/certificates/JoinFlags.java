@@ -1,12 +1,10 @@
 package io.omnirelay.cli.mesh.certificates;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.JoinTicket;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.ServerOption;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.BufferedReader;

@@ -2,7 +2,6 @@ package io.omnirelay.cli.mesh.certificates;
 
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.RevokeCertificatesRequest;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;

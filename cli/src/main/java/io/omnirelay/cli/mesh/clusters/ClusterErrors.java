@@ -1,12 +1,13 @@
 package io.omnirelay.cli.mesh.clusters;
-import io.meshkit.v1.PreflightCheck;
-import java.util.stream.Collectors;
-import io.meshkit.v1.Region;
-import java.nio.file.Path;
-import java.util.List;
-import io.meshkit.v1.RegionState;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.PreflightCheck;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionState;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** The errors of the {@code mesh clusters} and {@code mesh replication} commands. */
 final class ClusterErrors {
@@ -52,10 +53,7 @@ final class ClusterErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 region + " cannot be promoted: " + failedChecks.getFirst().getFound(),
-                failedChecks.stream()
-                                .map(PreflightCheck::getHint)
-                                .distinct()
-                                .collect(Collectors.joining("\n")));
+                failedChecks.stream().map(PreflightCheck::getHint).distinct().collect(Collectors.joining("\n")));
     }
 
     static RegistryException regionNotFound(String name, List<Region> regions) {
@@ -68,7 +66,8 @@ final class ClusterErrors {
     static RegistryException regionLookupFailed(String name, Path clientYaml, RegistryException cause) {
         return RegistryException.of(
                 ErrorCode.NO_QUORUM,
-                "failed to get the address of region " + name + " from the quorum in " + clientYaml + ": " + cause.detail().getMessage(),
+                "failed to get the address of region " + name + " from the quorum in " + clientYaml + ": "
+                        + cause.detail().getMessage(),
                 "Specify the client.yaml of " + name + " with --context.",
                 cause);
     }
@@ -83,8 +82,9 @@ final class ClusterErrors {
     static RegistryException lostChangesIncomplete(RegionState region, long savedCount) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot save all changes that the forced failover lost: the history of " + region.getRegion() + " holds only " + savedCount + " of " + region.getLostRecords() + " lost changes",
+                "cannot save all changes that the forced failover lost: the history of " + region.getRegion()
+                        + " holds only " + savedCount + " of " + region.getLostRecords() + " lost changes",
                 "Nothing was dropped. Export the region's records (omnirelay mesh export, with its context), then"
-                                + " repeat this command with --incomplete.");
+                        + " repeat this command with --incomplete.");
     }
 }

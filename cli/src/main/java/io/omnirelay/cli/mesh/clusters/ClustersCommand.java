@@ -2,8 +2,6 @@ package io.omnirelay.cli.mesh.clusters;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterMutationResponse;

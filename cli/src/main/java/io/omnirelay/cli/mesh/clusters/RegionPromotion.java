@@ -1,7 +1,6 @@
 package io.omnirelay.cli.mesh.clusters;
 
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Failover;
 import io.meshkit.v1.FailoverEpoch;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -1,7 +1,5 @@
 package io.omnirelay.cli.mesh.clusters;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RejoinRegionRequest;

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.clusters;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
@@ -21,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,7 +169,10 @@ final class RegionSessions implements AutoCloseable {
                 localRegions.orElseThrow().pointAt(name);
             }
         } catch (IOException e) {
-            mesh.streams().err().println("note: failed to point client.yaml at the new primary: " + FileErrors.describe(e) + ". Specify the client.yaml of " + name + " with --context.");
+            mesh.streams()
+                    .err()
+                    .println("note: failed to point client.yaml at the new primary: " + FileErrors.describe(e)
+                            + ". Specify the client.yaml of " + name + " with --context.");
         }
     }
 

@@ -3,7 +3,6 @@ package io.omnirelay.cli.mesh.clusters;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.FenceWritesRequest;
 import io.meshkit.v1.GetReplicationStatusResponse;
 import io.meshkit.v1.LeaveReplicationRequest;
@@ -154,7 +153,7 @@ public final class ReplicationCommand {
 
     @Command(
             description = "Detaches this quorum from replication: it keeps its records and accepts all writes. "
- + " The primary must leave last.")
+                    + " The primary must leave last.")
     int leave(@Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             Session home = sessions.home();
@@ -193,8 +192,7 @@ public final class ReplicationCommand {
 
     @Command(
             name = "share-credentials",
-            description =
-                    "Shares tokens and workload certificates with all regions, so that they survive a failover.",
+            description = "Shares tokens and workload certificates with all regions, so that they survive a failover.",
             footer = {"", "A revocation in any region then applies to all regions."})
     int shareCredentials(
             @Option(names = "--off", description = "Accept each credential only in the region that issued it.")

@@ -3,8 +3,6 @@ package io.omnirelay.cli.mesh.config;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
@@ -17,10 +15,10 @@ import io.meshkit.v1.ListConfigRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PatchConfigRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.file.ConfigContent;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.input.YamlText;
 import io.omnirelay.cli.mesh.ListFlags;
@@ -123,8 +121,7 @@ public final class ConfigCommand {
         ConfigValues values = ConfigValues.of(config);
         // A Spring YAML file can have sections that apply only to certain profiles or cloud platforms.
         boolean dependsOnProfile = values.dependsOnProfile(key);
-        String value = values.get(key)
-                .orElseThrow(() -> ConfigErrors.keyNotFound(config, key, dependsOnProfile));
+        String value = values.get(key).orElseThrow(() -> ConfigErrors.keyNotFound(config, key, dependsOnProfile));
         if (dependsOnProfile && values.get("spring.profiles").isPresent()) {
             mesh.streams()
                     .note("config " + config.getName() + " selects its Spring profiles itself; with other profiles, "

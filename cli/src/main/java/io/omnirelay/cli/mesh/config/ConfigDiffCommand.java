@@ -4,7 +4,6 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ListConfigHistoryRequest;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.output.Format;
@@ -84,11 +83,15 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                 // The history is newest first, so this compares the previous version with the current one.
                 return printDiff(historySide(documents, history, 1), historySide(documents, history, 0));
             }
-            ConfigDocument oldVersion = revisions.isEmpty() ? documents.readCurrent(name) : documents.read(name, revisions.getFirst());
+            ConfigDocument oldVersion =
+                    revisions.isEmpty() ? documents.readCurrent(name) : documents.read(name, revisions.getFirst());
             return printDiff(
                     Side.of(oldVersion),
                     file == null
-                            ? Side.of(revisions.size() == 2 ? documents.read(name, revisions.getLast()) : documents.readCurrent(name))
+                            ? Side.of(
+                                    revisions.size() == 2
+                                            ? documents.read(name, revisions.getLast())
+                                            : documents.readCurrent(name))
                             : readLocalSide(file, oldVersion));
         }
     }

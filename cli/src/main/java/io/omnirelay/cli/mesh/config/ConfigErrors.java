@@ -1,12 +1,13 @@
 package io.omnirelay.cli.mesh.config;
-import io.omnirelay.cli.output.Names;
+
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigFormat;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.ShellWord;
 import java.nio.file.Path;
 import java.util.List;
-import io.omnirelay.cli.output.ShellWord;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.v1.ConfigFormat;
-import io.meshkit.v1.ConfigDocument;
 
 /** The errors of the {@code mesh config} commands. */
 final class ConfigErrors {
@@ -16,7 +17,7 @@ final class ConfigErrors {
         return RegistryException.of(
                 ErrorCode.NOT_FOUND,
                 "config " + config.getName() + " has no key " + key
-                                    + (dependsOnProfile ? ", except for a Spring profile or a cloud platform" : ""),
+                        + (dependsOnProfile ? ", except for a Spring profile or a cloud platform" : ""),
                 "See its keys with: omnirelay mesh config get " + config.getName());
     }
 
@@ -45,7 +46,7 @@ final class ConfigErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "config " + name + " has the format " + existingFormat + ", but " + file + " looks like "
-                                + Names.format(fileFormat),
+                        + Names.format(fileFormat),
                 "To change the document's format, add --format " + Names.format(fileFormat) + ".");
     }
 
@@ -57,30 +58,30 @@ final class ConfigErrors {
     }
 
     static RegistryException editorFailed(String failure) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "the editor " + failure,
-                "Nothing was changed.");
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the editor " + failure, "Nothing was changed.");
     }
 
-    static RegistryException changedWhileEditing(RegistryException error, ConfigDocument original, Path draft, String putCommand) {
+    static RegistryException changedWhileEditing(
+            RegistryException error, ConfigDocument original, Path draft, String putCommand) {
         return new RegistryException(error.detail().toBuilder()
                 .setMessage("someone else changed config " + original.getName() + " while you were editing it")
-                .setHint("Your edit is kept in " + draft + ". See their change with: omnirelay mesh config diff " + original.getName() + " " + original.getMeta().getModRevision() + "\nMerge it into your file, and then run: " + putCommand)
+                .setHint("Your edit is kept in " + draft + ". See their change with: omnirelay mesh config diff "
+                        + original.getName() + " " + original.getMeta().getModRevision()
+                        + "\nMerge it into your file, and then run: " + putCommand)
                 .build());
     }
 
-    static RegistryException editNotSaved(RegistryException error, ConfigDocument original, Path draft, String putCommand) {
+    static RegistryException editNotSaved(
+            RegistryException error, ConfigDocument original, Path draft, String putCommand) {
         return new RegistryException(error.detail().toBuilder()
-                .setHint(error.detail().getHint() + "\nYour edit is kept in " + draft + ". Save it with: " + putCommand + " --if-match " + original.getMeta().getModRevision())
+                .setHint(error.detail().getHint() + "\nYour edit is kept in " + draft + ". Save it with: " + putCommand
+                        + " --if-match " + original.getMeta().getModRevision())
                 .build());
     }
 
     static RegistryException invalidRollbackTarget(String name) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "exactly one of --to and --to-version is required",
-                historyHint(name));
+                ErrorCode.INVALID_REQUEST, "exactly one of --to and --to-version is required", historyHint(name));
     }
 
     static RegistryException versionUsedAsRevision(long revision, RegistryException cause) {
@@ -102,7 +103,7 @@ final class ConfigErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "config " + name + " was deleted and created again, so it has a version " + versionNumber
-                                    + " at each of the revisions " + revisions,
+                        + " at each of the revisions " + revisions,
                 "Choose one with --to REVISION. " + historyHint(name));
     }
 

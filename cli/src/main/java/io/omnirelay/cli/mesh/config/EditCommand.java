@@ -3,7 +3,6 @@ package io.omnirelay.cli.mesh.config;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.adapters.ConfigAdapter;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
@@ -125,8 +124,8 @@ public final class EditCommand implements Callable<Integer> {
 
     private RegistryException withRecoveryHint(RegistryException cause, ConfigDocument original, Path file) {
         return cause.code() == ErrorCode.REVISION_MISMATCH
-? ConfigErrors.changedWhileEditing(cause, original, file, putCommandLine(file))
-: ConfigErrors.editNotSaved(cause, original, file, putCommandLine(file));
+                ? ConfigErrors.changedWhileEditing(cause, original, file, putCommandLine(file))
+                : ConfigErrors.editNotSaved(cause, original, file, putCommandLine(file));
     }
 
     private String putCommandLine(Path file) {

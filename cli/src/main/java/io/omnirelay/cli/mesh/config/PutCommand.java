@@ -1,13 +1,11 @@
 package io.omnirelay.cli.mesh.config;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.omnirelay.cli.adapters.ConfigAdapter;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;

@@ -5,10 +5,9 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigVersion;
 import io.omnirelay.cli.adapters.ConfigAdapter;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.output.ShellWord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -109,7 +108,7 @@ public final class RollbackCommand implements Callable<Integer> {
         if (revisions.size() == 1) {
             return session.client().config().version(name, revisions.getFirst());
         }
-        
+
         throw revisions.isEmpty()
                 ? ConfigErrors.versionNotFound(name, versionNumber)
                 : ConfigErrors.ambiguousVersion(name, versionNumber, revisions);

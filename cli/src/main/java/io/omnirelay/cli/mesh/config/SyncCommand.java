@@ -1,15 +1,14 @@
 package io.omnirelay.cli.mesh.config;
-import picocli.CommandLine.ExitCode;
 
 import io.meshkit.v1.ConfigDocument;
+import io.omnirelay.agent.supervise.Signals;
+import io.omnirelay.agent.supervise.TokenRenewal;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.agent.supervise.TokenRenewal;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.ops.config.ConfigSync;
 import io.omnirelay.cli.ops.config.SyncedFile;
-import io.omnirelay.agent.supervise.Signals;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.Streams;
 import java.nio.file.Files;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -89,8 +89,7 @@ public final class SyncCommand implements Callable<Integer> {
         Path target = OutputFile.resolveLinks(outputFile);
         Path directory = target.resolveSibling("");
         boolean isUsable = Files.exists(target)
-                ? Files.isRegularFile(target)
-                        && (Files.isWritable(target) || Files.isWritable(directory))
+                ? Files.isRegularFile(target) && (Files.isWritable(target) || Files.isWritable(directory))
                 : Files.isDirectory(directory) && Files.isWritable(directory);
         if (!isUsable) {
             throw OptionValues.invalid(

@@ -91,8 +91,10 @@ public record Experimenter(MeshKitClient client) {
             if (latest.getNumber() != experiment.getNumber() || System.nanoTime() - deadlineNanos > 0) {
                 throw RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        "the fault injection of experiment " + experiment.getNumber() + " has ended, but its outcome is unknown",
-                        "Check the members with omnirelay quorum status. To find the outcome, run:" + " omnirelay mesh audit list --kind experiment");
+                        "the fault injection of experiment " + experiment.getNumber()
+                                + " has ended, but its outcome is unknown",
+                        "Check the members with omnirelay quorum status. To find the outcome, run:"
+                                + " omnirelay mesh audit list --kind experiment");
             }
         }
         return latest;

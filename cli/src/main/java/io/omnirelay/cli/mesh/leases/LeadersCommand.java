@@ -56,8 +56,7 @@ public final class LeadersCommand {
                     @Nullable
                     String selector,
             @Option(names = "--kind", paramLabel = "KIND") @Nullable String kind,
-            @Option(names = "--leader", paramLabel = "ID", description = "Only scopes with this leader.")
-                    @Nullable
+            @Option(names = "--leader", paramLabel = "ID", description = "Only scopes with this leader.") @Nullable
                     String leader,
             @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the scope.")
                     @Nullable
@@ -120,7 +119,8 @@ public final class LeadersCommand {
                     String kind,
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Labels of the leader.") @Nullable
                     Map<String, String> labels,
-            @Option(names = "--queue", description = "Wait in the queue if the scope has another leader.") boolean queue,
+            @Option(names = "--queue", description = "Wait in the queue if the scope has another leader.")
+                    boolean queue,
             @Mixin MutationFlags flags) {
         return mesh.mutate(
                 LeadershipServiceGrpc.getCampaignMethod(),

@@ -1,12 +1,12 @@
 package io.omnirelay.cli.mesh.leases;
-import io.omnirelay.cli.common.Session;
 
-import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.agent.supervise.EventLog;
 import io.omnirelay.agent.supervise.LockRun;
 import io.omnirelay.agent.supervise.WrappedRun;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.MeshCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -73,6 +73,7 @@ public final class LockCommand implements Callable<Integer> {
         EventLog log = new EventLog(mesh.streams());
         // Acquires the lock, runs the child process, and returns its exit code.
         Session session = mesh.session();
-return WrappedRun.execute(() -> new LockRun(session.client(), name, leaseTtl, waitMax, log), command, session::close);
+        return WrappedRun.execute(
+                () -> new LockRun(session.client(), name, leaseTtl, waitMax, log), command, session::close);
     }
 }

@@ -1,15 +1,13 @@
 package io.omnirelay.cli.mesh.peers;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.agent.consul.ConsulApi;
 import io.omnirelay.agent.consul.ConsulSettings;
 import io.omnirelay.agent.supervise.EventLog;
 import io.omnirelay.agent.supervise.ServiceAgent;
 import io.omnirelay.agent.supervise.Signals;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;

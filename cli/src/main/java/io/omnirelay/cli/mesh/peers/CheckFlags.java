@@ -1,8 +1,8 @@
 package io.omnirelay.cli.mesh.peers;
 
 import io.meshkit.v1.ProbeSpec;
-import io.omnirelay.cli.common.Texts;
 import io.omnirelay.agent.supervise.HealthChecks;
+import io.omnirelay.cli.common.Texts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

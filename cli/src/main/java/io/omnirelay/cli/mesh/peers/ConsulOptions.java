@@ -1,10 +1,7 @@
 package io.omnirelay.cli.mesh.peers;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.common.StateDirectory;
 import io.omnirelay.agent.consul.ConsulSettings;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.cli.common.StateDirectory;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -114,7 +111,9 @@ final class ConsulOptions {
         InetSocketAddress address = address(url("--consul-api", listen));
         String token = token(tokenFile);
         if (tokenFile == null ? !address.getAddress().isLoopbackAddress() : token.length() < TOKEN_CHARS_MIN) {
-            throw tokenFile == null ? PeerErrors.consulApiUnprotected(listen, TOKEN_CHARS_MIN) : PeerErrors.tokenTooShort(tokenFile, TOKEN_CHARS_MIN);
+            throw tokenFile == null
+                    ? PeerErrors.consulApiUnprotected(listen, TOKEN_CHARS_MIN)
+                    : PeerErrors.tokenTooShort(tokenFile, TOKEN_CHARS_MIN);
         }
         URI oldUrl = oldAgent == null ? null : url("--consul-old-agent", oldAgent);
         if (oldUrl != null && isSame(address, address(oldUrl))) {

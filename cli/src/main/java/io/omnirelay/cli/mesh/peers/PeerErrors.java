@@ -1,12 +1,13 @@
 package io.omnirelay.cli.mesh.peers;
-import org.jspecify.annotations.Nullable;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.FileErrors;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import io.omnirelay.cli.output.FileErrors;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
+import org.jspecify.annotations.Nullable;
 
 /** The errors of {@code mesh peers}, {@code mesh run} and {@code mesh agent}. */
 final class PeerErrors {
@@ -41,10 +42,7 @@ final class PeerErrors {
 
     static RegistryException invalidService(IllegalArgumentException cause) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                String.valueOf(cause.getMessage()),
-                "See omnirelay mesh run --help",
-                cause);
+                ErrorCode.INVALID_REQUEST, String.valueOf(cause.getMessage()), "See omnirelay mesh run --help", cause);
     }
 
     static RegistryException agentWithoutServices() {
@@ -64,8 +62,11 @@ final class PeerErrors {
     static RegistryException consulApiUnprotected(String address, int tokenCharsMin) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "--consul-api " + address + " is not a loopback address and has no token, so other hosts could use this agent's" + " permissions",
-                "Listen on 127.0.0.1, or pass --consul-token-file with a random token of " + tokenCharsMin + " or more characters.");
+                "--consul-api " + address
+                        + " is not a loopback address and has no token, so other hosts could use this agent's"
+                        + " permissions",
+                "Listen on 127.0.0.1, or pass --consul-token-file with a random token of " + tokenCharsMin
+                        + " or more characters.");
     }
 
     static RegistryException tokenTooShort(Path file, int charsMin) {
@@ -147,9 +148,7 @@ final class PeerErrors {
 
     static RegistryException consulDnsMissing() {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "the DNS options need --consul-dns",
-                "Add --consul-dns 127.0.0.1:8600.");
+                ErrorCode.INVALID_REQUEST, "the DNS options need --consul-dns", "Add --consul-dns 127.0.0.1:8600.");
     }
 
     static RegistryException invalidDnsDomain(String domain) {

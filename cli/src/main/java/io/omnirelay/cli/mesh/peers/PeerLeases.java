@@ -7,7 +7,6 @@ import io.meshkit.v1.ListLeasesRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;

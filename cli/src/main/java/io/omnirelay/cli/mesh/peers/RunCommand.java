@@ -1,15 +1,13 @@
 package io.omnirelay.cli.mesh.peers;
-import io.omnirelay.cli.common.Session;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.agent.supervise.EventLog;
 import io.omnirelay.agent.supervise.LocalService;
 import io.omnirelay.agent.supervise.ServiceRun;
 import io.omnirelay.agent.supervise.WrappedRun;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.MeshCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -84,7 +82,8 @@ public final class RunCommand implements Callable<Integer> {
                 drain.time(), parseStopSignal(), OptionValues.duration("--stop-timeout", stopTimeout));
         EventLog log = new EventLog(mesh.streams());
         Session session = mesh.session();
-return WrappedRun.execute(() -> new ServiceRun(session.client(), service, stopSettings, log), command, session::close);
+        return WrappedRun.execute(
+                () -> new ServiceRun(session.client(), service, stopSettings, log), command, session::close);
     }
 
     private LocalService buildService() {

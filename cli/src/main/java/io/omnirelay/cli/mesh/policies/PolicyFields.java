@@ -1,8 +1,8 @@
 package io.omnirelay.cli.mesh.policies;
 
 import io.meshkit.v1.ActionPolicy;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import java.util.Map;

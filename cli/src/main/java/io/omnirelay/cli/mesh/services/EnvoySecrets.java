@@ -2,8 +2,6 @@ package io.omnirelay.cli.mesh.services;
 
 import static io.omnirelay.cli.output.Json.quote;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.OutputFile;
 import java.io.IOException;
 import java.nio.file.Files;

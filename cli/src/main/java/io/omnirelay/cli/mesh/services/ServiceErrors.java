@@ -1,9 +1,10 @@
 package io.omnirelay.cli.mesh.services;
-import java.io.IOException;
-import java.nio.file.Path;
-import io.omnirelay.cli.output.FileErrors;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.FileErrors;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /** The errors of the {@code mesh services} commands. */
 final class ServiceErrors {
@@ -18,15 +19,14 @@ final class ServiceErrors {
 
     static RegistryException sdsDirectoryWithoutEnvoy() {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "--sds-directory applies only to envoy",
-                "Omit --sds-directory.");
+                ErrorCode.INVALID_REQUEST, "--sds-directory applies only to envoy", "Omit --sds-directory.");
     }
 
     static RegistryException nodeJsNotSupported() {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "the xDS client of Node.js cannot connect to the registry, because it does not support a" + " custom CA",
+                "the xDS client of Node.js cannot connect to the registry, because it does not support a"
+                        + " custom CA",
                 "Use DNS or ResolveService, or a proxy on loopback as docs/guides/discovery-recipes.md describes.");
     }
 

@@ -3,8 +3,8 @@ package io.omnirelay.cli.mesh.services;
 import com.google.protobuf.util.Durations;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceLocality;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;
@@ -19,8 +19,7 @@ import picocli.CommandLine.Option;
  * the options define which peers it selects, and how clients route calls to them.
  */
 final class ServiceFields {
-    static final String CLUSTER_HELP =
-            "Exclude the peers of other clusters; peers without a cluster stay. Repeatable.";
+    static final String CLUSTER_HELP = "Exclude the peers of other clusters; peers without a cluster stay. Repeatable.";
 
     @Option(
             names = {"-f", "--file"},

@@ -1,7 +1,5 @@
 package io.omnirelay.cli.mesh.services;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Service;

@@ -198,7 +198,9 @@ public final class ServicesCommand {
                     getOrResolve(session, name, mesh.global().readOptions());
             mesh.print(response, () -> mesh.printDetails(response.getService()));
             if (!response.getService().hasMeta()) {
-                mesh.streams().note("this service is a peer role and has no record; to list its peers, run:" + " omnirelay mesh services resolve " + name);
+                mesh.streams()
+                        .note("this service is a peer role and has no record; to list its peers, run:"
+                                + " omnirelay mesh services resolve " + name);
             }
         }
         return 0;

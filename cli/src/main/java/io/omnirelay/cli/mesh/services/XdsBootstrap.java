@@ -2,8 +2,6 @@ package io.omnirelay.cli.mesh.services;
 
 import static io.omnirelay.cli.output.Json.quote;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.input.OptionValues;
@@ -72,8 +70,7 @@ record XdsBootstrap(
                 requireCertificate(clientType);
                 yield envoyBootstrap();
             }
-            case "node", "grpc-js" ->
-                throw ServiceErrors.nodeJsNotSupported();
+            case "node", "grpc-js" -> throw ServiceErrors.nodeJsNotSupported();
             default -> throw OptionValues.invalid("CLIENT", clientType, "grpc-java, grpc or envoy");
         };
     }

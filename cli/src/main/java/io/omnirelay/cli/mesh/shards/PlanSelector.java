@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.shards;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ListRebalancePlansRequest;
 import io.meshkit.v1.PageRequest;
@@ -11,7 +10,6 @@ import io.omnirelay.cli.common.Texts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class PlanSelector {
     /** A plan id has the form NAMESPACE.NUMBER. */
     private static final Pattern PLAN_ID = Pattern.compile(".+\\.\\d+");
-
-    
 
     private PlanSelector() {}
 

@@ -44,7 +44,8 @@ final class PlanWatch implements WatchView {
                 WatchRequest.newBuilder()
                         .addKinds("rebalance_plan")
                         .setName(planId)
-                        .build(), WatchRun.OnCompaction.RELOAD,
+                        .build(),
+                WatchRun.OnCompaction.RELOAD,
                 watch);
         return exitCode == 0 ? watch.exitCode() : exitCode;
     }

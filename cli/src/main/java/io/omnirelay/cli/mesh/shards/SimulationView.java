@@ -4,13 +4,13 @@ import io.meshkit.v1.SimulateShardsResponse;
 import io.meshkit.v1.SimulatedAssignment;
 import io.meshkit.v1.SimulationNode;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.tables.RebalanceTexts;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * Parses the {@code --sim-node} option of {@code mesh shards simulate}, and prints the shard assignments and loads that
@@ -34,14 +34,14 @@ final class SimulationView {
     static SimulationNode parseNode(String text) {
         Matcher matcher = NODE_PATTERN.matcher(text);
         if (!matcher.matches()) {
-            throw new TypeConversionException("--sim-node: '" + text + "' is not ID[=WEIGHT][@REGION[/ZONE]]");
+            throw OptionValues.invalid("--sim-node", text, "ID[=WEIGHT][@REGION[/ZONE]]");
         }
         SimulationNode.Builder node = SimulationNode.newBuilder().setNodeId(matcher.group(1));
         if (matcher.group(2) != null) {
             try {
                 node.setWeight(Double.parseDouble(matcher.group(2)));
             } catch (NumberFormatException e) {
-                throw new TypeConversionException("--sim-node: '" + matcher.group(2) + "' is not a weight");
+                throw OptionValues.invalid("--sim-node", text, "a number as the weight");
             }
         }
         return node.setRegion(Texts.orEmpty(matcher.group(3)))

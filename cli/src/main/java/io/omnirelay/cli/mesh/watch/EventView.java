@@ -1,6 +1,6 @@
 package io.omnirelay.cli.mesh.watch;
 
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.WatchChange;
 import io.meshkit.v1.WatchEvent;
 import io.meshkit.v1.WatchResponse;

@@ -3,7 +3,7 @@ package io.omnirelay.cli.mesh.watch;
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ResyncReason;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchEvent;
 import io.meshkit.v1.WatchEventType;

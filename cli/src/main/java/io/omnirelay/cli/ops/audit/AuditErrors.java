@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.audit;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.ops.audit.AuditVerification.Link;
@@ -11,15 +12,17 @@ final class AuditErrors {
     static RegistryException brokenChain(Link stored, Link computed) {
         return RegistryException.of(
                 ErrorCode.CORRUPTION,
-                "audit entry " + stored.revision() + " breaks the hash chain: it has the hash " + stored.hex() + ", but its content hashes to " + computed.hex(),
+                "audit entry " + stored.revision() + " breaks the hash chain: it has the hash " + stored.hex()
+                        + ", but its content hashes to " + computed.hex(),
                 "This entry or an earlier one was modified. Verify with a client of the same version as the"
-                                + " nodes; an older one may not know all fields.");
+                        + " nodes; an older one may not know all fields.");
     }
 
     static RegistryException nodeHashDiffers(NodeHash nodeHash, Link position) {
         return RegistryException.of(
                 ErrorCode.CORRUPTION,
-                nodeHash.node() + " reports the audit hash " + nodeHash.hash() + " at revision " + position.revision() + ", but the audit entries hash to " + position.hex(),
+                nodeHash.node() + " reports the audit hash " + nodeHash.hash() + " at revision " + position.revision()
+                        + ", but the audit entries hash to " + position.hex(),
                 "To compare the nodes, run: omnirelay quorum hash");
     }
 

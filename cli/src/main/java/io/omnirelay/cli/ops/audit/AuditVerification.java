@@ -1,7 +1,6 @@
 package io.omnirelay.cli.ops.audit;
 
 import com.google.protobuf.ByteString;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.AuditChain;
 import io.meshkit.client.Endpoint;
@@ -10,8 +9,8 @@ import io.meshkit.v1.CountAuditResponse;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.input.OptionValues;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -161,7 +160,8 @@ public final class AuditVerification {
         if (lastLink != null) {
             ByteString computedHash = AuditChain.hash(lastLink.hash(), entry);
             if (!computedHash.equals(entry.getHash())) {
-                throw AuditErrors.brokenChain(new Link(entry.getRevision(), entry.getHash()), new Link(entry.getRevision(), computedHash));
+                throw AuditErrors.brokenChain(
+                        new Link(entry.getRevision(), entry.getHash()), new Link(entry.getRevision(), computedHash));
             }
         }
         Link position = new Link(entry.getRevision(), entry.getHash());

@@ -1,7 +1,6 @@
 package io.omnirelay.cli.ops.audit;
 
 import io.grpc.MethodDescriptor;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.ops.backup;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.RegistryRecord;
 import io.omnirelay.cli.output.Visible;

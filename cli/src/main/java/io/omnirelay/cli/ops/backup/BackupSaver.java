@@ -139,12 +139,16 @@ public final class BackupSaver {
             return writeFull(
                     pendingFile,
                     name,
-                    new Start(clusterHistories.getFirst().id(), Start.OLDEST_RETAINED, ByteString.EMPTY, folder.lastSequence()));
+                    new Start(
+                            clusterHistories.getFirst().id(),
+                            Start.OLDEST_RETAINED,
+                            ByteString.EMPTY,
+                            folder.lastSequence()));
         }
         if (!folder.histories().isEmpty()) {
             streams.err()
                     .println("note: the registry's audit history does not match any backup in the"
-                                    + " directory, so this full backup starts a new history");
+                            + " directory, so this full backup starts a new history");
         }
         return writeFull(pendingFile, name, Start.ofNewHistory(folder.lastSequence()));
     }

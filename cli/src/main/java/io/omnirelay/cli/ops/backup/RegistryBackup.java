@@ -75,7 +75,10 @@ final class RegistryBackup {
 
         static Start ofNewHistory(long lastSequence) {
             return new Start(
-                    HexFormat.of().toHexDigits(new SecureRandom().nextInt()), OLDEST_RETAINED, ByteString.EMPTY, lastSequence);
+                    HexFormat.of().toHexDigits(new SecureRandom().nextInt()),
+                    OLDEST_RETAINED,
+                    ByteString.EMPTY,
+                    lastSequence);
         }
 
         static Start after(BackupFile file, long lastSequence) {

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.drain;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
@@ -33,14 +34,18 @@ final class DrainErrors {
     static RegistryException commandFailed(Map<String, String> failures) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the --exec command failed for " + failures.entrySet().stream().map(failure -> failure.getKey() + " (" + failure.getValue() + ")").collect(Collectors.joining(", ")),
+                "the --exec command failed for "
+                        + failures.entrySet().stream()
+                                .map(failure -> failure.getKey() + " (" + failure.getValue() + ")")
+                                .collect(Collectors.joining(", ")),
                 "These peers stay drained, and later batches were not started.");
     }
 
     static RegistryException resumedDuringDrain(Peer peer) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "peer " + peer.getId() + " was returned to service by " + peer.getMeta().getUpdatedBy() + " before it was drained",
+                "peer " + peer.getId() + " was returned to service by "
+                        + peer.getMeta().getUpdatedBy() + " before it was drained",
                 "Check with that user, and then drain the peer again.");
     }
 }

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.ops.drain;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditOutcome;

@@ -81,8 +81,7 @@ public final class PeerDrain {
                                 .setDryRun(options.getDryRun()))
                         .build();
             }
-            // The false is the result to assume if the caller is not allowed to read the level.
-            if (QuorumLevel.isAtFirstLevel(session, false)) {
+            if (QuorumLevel.isKnownToBeAtFirstLevel(session)) {
                 // The registry still runs at its first release's feature level and cannot move shards itself, so only
                 // mark the peer as draining.
                 return session.call(

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.ops.imports;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import java.util.List;

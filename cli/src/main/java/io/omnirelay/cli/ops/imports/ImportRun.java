@@ -2,7 +2,7 @@ package io.omnirelay.cli.ops.imports;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.FailoverMode;
 import io.meshkit.v1.Peer;

@@ -77,7 +77,9 @@ public final class ImportSummary {
             text.append(errorOf(failure).getMessage());
         }
         if (failures.size() > FAILURES_SHOWN_MAX) {
-            text.append("\n... and ").append(failures.size() - FAILURES_SHOWN_MAX).append(" more");
+            text.append("\n... and ")
+                    .append(failures.size() - FAILURES_SHOWN_MAX)
+                    .append(" more");
         }
         return text.toString();
     }

@@ -3,7 +3,7 @@ package io.omnirelay.cli.ops.imports;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.MutationOptions;

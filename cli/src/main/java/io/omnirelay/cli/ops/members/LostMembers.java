@@ -1,9 +1,9 @@
 package io.omnirelay.cli.ops.members;
-import io.omnirelay.cli.ops.CommandHint;
 
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.Finding;
+import io.omnirelay.cli.ops.CommandHint;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
 import java.util.List;
 import java.util.Optional;

@@ -118,10 +118,8 @@ public final class MemberPoll implements AutoCloseable {
             CallSettings settings = new CallSettings(timeout, endpoint.node(), false);
             Instant sentAt = Instant.now();
             calls.add(client.callAsync(method, GetQuorumStatusRequest.getDefaultInstance(), settings)
-                    .handle((status, failure) -> NodeStatus.polled(endpoint.node(), isConfigured,
-                            status,
-                            errorDetail(failure),
-                            clockOffset(sentAt, status))));
+                    .handle((status, failure) -> NodeStatus.polled(
+                            endpoint.node(), isConfigured, status, errorDetail(failure), clockOffset(sentAt, status))));
         }
         return calls.stream().map(CompletableFuture::join).toList();
     }

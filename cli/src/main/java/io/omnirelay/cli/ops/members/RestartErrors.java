@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.members;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.util.Set;
@@ -36,11 +37,7 @@ public final class RestartErrors {
     }
 
     static RegistryException interrupted(InterruptedException cause) {
-        return RegistryException.of(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "the rolling restart was interrupted",
-                "",
-                cause);
+        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "the rolling restart was interrupted", "", cause);
     }
 
     static RegistryException notServingAfterRestart(String node, String reason) {

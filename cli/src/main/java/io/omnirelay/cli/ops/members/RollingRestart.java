@@ -1,6 +1,5 @@
 package io.omnirelay.cli.ops.members;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.v1.QuorumMember;
@@ -162,8 +161,7 @@ public final class RollingRestart {
     }
 
     private static QuorumMember member(QuorumView view, String node) {
-        return view.member(node)
-                .orElseThrow(() -> RestartErrors.memberRemoved(node));
+        return view.member(node).orElseThrow(() -> RestartErrors.memberRemoved(node));
     }
 
     private static boolean isResponding(QuorumView view, String node) {

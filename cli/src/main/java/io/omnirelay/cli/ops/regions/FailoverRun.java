@@ -1,6 +1,5 @@
 package io.omnirelay.cli.ops.regions;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Failover;

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.regions;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Failover;
@@ -16,14 +17,15 @@ final class RegionErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "replication between regions is not set up on this quorum",
-                "To start it with this quorum as the primary, run: omnirelay mesh replication start"
-                        + " REGION");
+                "To start it with this quorum as the primary, run: omnirelay mesh replication start" + " REGION");
     }
 
     static RegistryException inAnotherReplication(RegionState follower) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the quorum to add is already the region " + follower.getRegion() + " of another replication group, whose primary is " + Regions.currentEpoch(follower.getReplication()).getRegion(),
+                "the quorum to add is already the region " + follower.getRegion()
+                        + " of another replication group, whose primary is "
+                        + Regions.currentEpoch(follower.getReplication()).getRegion(),
                 "A quorum can belong to only one replication group."
                         + " First run, with that quorum's context: omnirelay mesh replication leave");
     }
@@ -47,8 +49,8 @@ final class RegionErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 problem,
                 "The region was added and keeps retrying. Each quorum must trust the other (omnirelay quorum link"
-                            + " --trust), and reach it at the addresses in its client.yaml. Fix that, then repeat"
-                            + " this command.");
+                        + " --trust), and reach it at the addresses in its client.yaml. Fix that, then repeat"
+                        + " this command.");
     }
 
     // Failover
@@ -58,20 +60,23 @@ final class RegionErrors {
                 ErrorCode.DEADLINE_EXCEEDED,
                 "the outcome of the failover to " + request.getRegion() + " is not known yet",
                 "The failover continues without this command. See `omnirelay mesh replication status`, or repeat"
-                            + " the command to wait again.");
+                        + " the command to wait again.");
     }
 
     static RegistryException failoverAborted(Failover failover) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the failover was aborted: " + failover.getTo() + " did not catch up in time; " + failover.getFrom() + " stays the primary",
+                "the failover was aborted: " + failover.getTo() + " did not catch up in time; " + failover.getFrom()
+                        + " stays the primary",
                 "Nothing was lost. See `omnirelay mesh replication status`, or allow more time with --pause-max.");
     }
 
     static RegistryException failoverSuperseded(Replication replication) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "another failover has happened since this one started; " + Regions.currentEpoch(replication).getRegion() + " is the primary in epoch " + Regions.currentEpoch(replication).getEpoch(),
+                "another failover has happened since this one started; "
+                        + Regions.currentEpoch(replication).getRegion() + " is the primary in epoch "
+                        + Regions.currentEpoch(replication).getEpoch(),
                 "To see both failovers, run: omnirelay mesh audit list --kind replication");
     }
 }

@@ -1,7 +1,5 @@
 package io.omnirelay.cli.ops.regions;
-import org.jspecify.annotations.Nullable;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.FollowPrimaryRequest;
@@ -23,6 +21,7 @@ import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code mesh replication start} and {@code add}, which set up replication between regions. Each region is a
@@ -107,7 +106,7 @@ public final class RegionJoining {
         if (followerState.getRegion().isEmpty()) {
             return;
         }
-        
+
         if (!followerState
                 .getReplication()
                 .getId()

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.ops.regions;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Failover;
 import io.meshkit.v1.FailoverEpoch;
@@ -97,9 +96,10 @@ public final class Regions {
             if (!region.getReachable()) {
                 warnings.add(name + " does not answer: " + region.getProblem());
             } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
-                warnings.add(name + " is invalidated: it stopped replicating because it has " + formatChangeCount(state.getLostRecords())
+                warnings.add(name + " is invalidated: it stopped replicating because it has "
+                        + formatChangeCount(state.getLostRecords())
                         + " that the primary lacks. To discard such changes and follow the primary, run:"
-                                + " omnirelay mesh replication rejoin " + name);
+                        + " omnirelay mesh replication rejoin " + name);
             } else if (!state.getTrouble().isEmpty()) {
                 warnings.add((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble());
             } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
@@ -109,13 +109,12 @@ public final class Regions {
             }
         }
         if (statusOf(status, status.getOwn().getRegion()).getRegion().isEmpty()) {
-            warnings.add(
-                    status.getOwn().getRegion() + " was removed from replication, and is read-only."
-                                    + " To use it as an independent quorum, run: omnirelay mesh replication leave");
+            warnings.add(status.getOwn().getRegion() + " was removed from replication, and is read-only."
+                    + " To use it as an independent quorum, run: omnirelay mesh replication leave");
         }
         if (status.getOwn().getReplication().getFenced()) {
             warnings.add("writes are fenced (blocked by an operator)."
-                            + " To allow them again, run: omnirelay mesh replication unfence");
+                    + " To allow them again, run: omnirelay mesh replication unfence");
         }
         // Drift is a cluster record that contradicts its region's role.
         warnings.addAll(status.getDriftList());
@@ -136,7 +135,7 @@ public final class Regions {
         return Optional.of(name + " may have issued higher fencing tokens than " + primary.getRegion()
                 + ", which needs feature level " + FENCING_FLOOR_LEVEL
                 + " to keep its tokens above those. Upgrade all regions, and then run this in each region,"
-                        + " the primary last: omnirelay quorum upgrade finalize");
+                + " the primary last: omnirelay quorum upgrade finalize");
     }
 
     public static String formatChangeCount(long count) {

@@ -1,5 +1,4 @@
 package io.omnirelay.cli.ops.regions;
-import io.omnirelay.cli.ops.CommandHint;
 
 import com.google.protobuf.util.Durations;
 import io.meshkit.v1.Failover;
@@ -12,6 +11,7 @@ import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationPosition;
 import io.meshkit.v1.ReplicationScope;
+import io.omnirelay.cli.ops.CommandHint;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Prose;
 import io.omnirelay.cli.output.Streams;

@@ -1,7 +1,5 @@
 package io.omnirelay.cli.quorum.files;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
@@ -41,9 +39,9 @@ public record AdminCertificate(Layout layout, ClientContext context) {
     public X509Certificate renew() throws IOException {
         Optional<X509Certificate> currentCertificate = current();
         if (currentCertificate.isEmpty()) {
-throw QuorumFileErrors.noAdminCertificate();
-}
-if (!Files.exists(layout.tls("ca.key"))) {
+            throw QuorumFileErrors.noAdminCertificate();
+        }
+        if (!Files.exists(layout.tls("ca.key"))) {
             throw QuorumFileErrors.clientCaKeyMissing(layout);
         }
         Path certificate = Objects.requireNonNull(context.certificate());

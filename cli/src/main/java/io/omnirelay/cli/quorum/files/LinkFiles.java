@@ -1,9 +1,6 @@
 package io.omnirelay.cli.quorum.files;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
-import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
@@ -46,7 +43,7 @@ public record LinkFiles(Layout layout) {
         /** Reads the CAs from a quorum's tls/ca.pem, given as that file or as the quorum's directory. */
         public static Authorities of(Path path) {
             Path file = Files.isDirectory(path) ? new Layout(path).tls("ca.pem") : path;
-            
+
             List<X509Certificate> certificates;
             try {
                 certificates = read(file);

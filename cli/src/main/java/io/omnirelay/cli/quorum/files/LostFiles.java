@@ -96,7 +96,8 @@ public record LostFiles(Layout layout) {
     private static String clusterId(String templateText) {
         Matcher cluster = CLUSTER.matcher(templateText);
         if (!cluster.find()) {
-            throw new IllegalStateException("server.yaml changed while a node's files were being recreated; repeat the command");
+            throw new IllegalStateException(
+                    "server.yaml changed while a node's files were being recreated; repeat the command");
         }
         return cluster.group(1);
     }

@@ -1,7 +1,5 @@
 package io.omnirelay.cli.quorum.files;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.JoinAttempt;
 import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;

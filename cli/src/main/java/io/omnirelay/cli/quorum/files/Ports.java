@@ -1,8 +1,6 @@
 package io.omnirelay.cli.quorum.files;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.ErrorDetail;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

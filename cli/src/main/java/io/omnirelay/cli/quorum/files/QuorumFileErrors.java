@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum.files;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
@@ -66,10 +67,7 @@ final class QuorumFileErrors {
 
     static RegistryException trustFileUnreadable(Path file, IOException cause) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                file + " cannot be read: " + FileErrors.reason(cause),
-                TRUST_HINT,
-                cause);
+                ErrorCode.INVALID_REQUEST, file + " cannot be read: " + FileErrors.reason(cause), TRUST_HINT, cause);
     }
 
     static RegistryException notQuorumTrustFile(Path file) {
@@ -85,13 +83,15 @@ final class QuorumFileErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 sourcePath + " is neither a member's data directory nor a directory of backups",
-                "Specify a data directory or a backup with --from, for example: " + layout.directory() + "/node-1/data");
+                "Specify a data directory or a backup with --from, for example: " + layout.directory()
+                        + "/node-1/data");
     }
 
     static RegistryException backupOfAnotherCluster(RestorePoint point, Layout layout, String clusterId) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the backup belongs to cluster " + point.clusterId() + ", but " + layout.directory() + " belongs to cluster " + clusterId,
+                "the backup belongs to cluster " + point.clusterId() + ", but " + layout.directory()
+                        + " belongs to cluster " + clusterId,
                 "Set --data to the directory of the backup's cluster."
                         + " To load the backup into a different cluster, use: omnirelay mesh backup restore");
     }
@@ -101,7 +101,12 @@ final class QuorumFileErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "the keys in " + layout.tls() + " are out of date: " + String.join("; ", requiredKeys),
                 "Use the directory in which omnirelay quorum ca rotate was last run, or a later copy of"
-                        + " it." + (kinds.stream().anyMatch(QuorumAuthority::isOnNodes) ? " The members have the keys of the workload CA and the member CA too:" + " copy their tls/issuing-*.key here." : "") + " If a key is lost and the quorum is still running, rotate that CA."
+                        + " it."
+                        + (kinds.stream().anyMatch(QuorumAuthority::isOnNodes)
+                                ? " The members have the keys of the workload CA and the member CA too:"
+                                        + " copy their tls/issuing-*.key here."
+                                : "")
+                        + " If a key is lost and the quorum is still running, rotate that CA."
                         + " If both are lost, create a new quorum and run: omnirelay mesh backup restore");
     }
 

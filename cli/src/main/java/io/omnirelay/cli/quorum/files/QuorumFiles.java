@@ -1,6 +1,5 @@
 package io.omnirelay.cli.quorum.files;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.omnirelay.internal.files.TemporaryFile;

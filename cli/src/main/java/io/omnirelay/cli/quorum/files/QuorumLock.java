@@ -1,6 +1,5 @@
 package io.omnirelay.cli.quorum.files;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

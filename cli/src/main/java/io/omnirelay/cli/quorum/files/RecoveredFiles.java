@@ -191,8 +191,9 @@ public final class RecoveredFiles {
                 config = LostFiles.buildConfig(node, membersMatcher.replaceFirst(Matcher.quoteReplacement(section)));
                 break;
             }
-            String warning = "The settings in " + file + " are not carried over, because the file differs from the layout that quorum init"
-                            + " generates. Copy any custom settings to the new server.yaml.";
+            String warning = "The settings in " + file
+                    + " are not carried over, because the file differs from the layout that quorum init"
+                    + " generates. Copy any custom settings to the new server.yaml.";
             if (!warnings.contains(warning)) {
                 warnings.add(warning);
             }

@@ -5,7 +5,6 @@ import static io.omnirelay.pki.QuorumAuthority.FIRST_MEMBERS;
 import static io.omnirelay.pki.QuorumAuthority.MEMBERS;
 import static io.omnirelay.pki.QuorumAuthority.WORKLOADS;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.AuthorityRecord.State;
@@ -79,7 +78,10 @@ final class RecoveredTrust {
             }
         }
         if (!outdatedKinds.isEmpty()) {
-            throw QuorumFileErrors.keysOutOfDate(survivingFiles.layout(), outdatedKinds, outdatedKinds.stream().map(this::describeRequiredKey).toList());
+            throw QuorumFileErrors.keysOutOfDate(
+                    survivingFiles.layout(),
+                    outdatedKinds,
+                    outdatedKinds.stream().map(this::describeRequiredKey).toList());
         }
     }
 
@@ -115,8 +117,8 @@ final class RecoveredTrust {
             problems.add("The " + CaFiles.displayName(kind) + " CA was being rotated, and "
                     + survivingFiles.layout().tls()
                     + " lacks a key or certificate from that rotation."
-                            + " Valid certificates may be rejected, or those of a retired CA accepted."
-                            + " Use a newer backup and a newer copy of the directory.");
+                    + " Valid certificates may be rejected, or those of a retired CA accepted."
+                    + " Use a newer backup and a newer copy of the directory.");
         }
     }
 

@@ -1,7 +1,5 @@
 package io.omnirelay.cli.quorum.files;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.RecoveryTask;
 import io.omnirelay.cli.common.ContextResolver;
@@ -123,9 +121,9 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
                 .toList();
         return otherNodes.isEmpty()
                 ? List.of()
-                : List.of(
-                        "Data directories also exist for " + String.join(", ", otherNodes) + ", and may be newer; compare their revisions with --from DIR --dry-run."
-                                        + " If a majority of the members still have their data, run omnirelay"
-                                        + " quorum up instead, which loses nothing.");
+                : List.of("Data directories also exist for " + String.join(", ", otherNodes)
+                        + ", and may be newer; compare their revisions with --from DIR --dry-run."
+                        + " If a majority of the members still have their data, run omnirelay"
+                        + " quorum up instead, which loses nothing.");
     }
 }

@@ -1,7 +1,6 @@
 package io.omnirelay.cli.quorum.process;
 
 import io.meshkit.client.Endpoint;
-import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.DiskProbe;
@@ -10,6 +9,7 @@ import io.omnirelay.cli.doctor.MachineChecks;
 import io.omnirelay.cli.doctor.MachineProbe;
 import io.omnirelay.cli.doctor.ServerCheckFindings;
 import io.omnirelay.cli.doctor.Settings;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
 import io.omnirelay.cli.quorum.files.NodeSpec;
@@ -238,7 +238,8 @@ public final class LocalChecks {
         try {
             Process process = startServerCommand(arguments, "--check", variables);
             String output = readOutput(process);
-            ServerCheckFindings.parse(node, output, process.onExit().join().exitValue()).forEach(this::report);
+            ServerCheckFindings.parse(node, output, process.onExit().join().exitValue())
+                    .forEach(this::report);
         } catch (IOException e) {
             report(Check.TLS.unknown(node, "its configuration could not be checked: " + e.getMessage()));
         }
@@ -252,7 +253,8 @@ public final class LocalChecks {
                                 Stream.concat(arguments.stream(), Stream.of(action))
                                         .toList(),
                                 List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"),
-                                NO_OPTIONS_VARIABLE, variables))
+                                NO_OPTIONS_VARIABLE,
+                                variables))
                 .redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().putAll(variables);
@@ -273,7 +275,9 @@ public final class LocalChecks {
                 return Settings.parse(output);
             }
             report(Check.SETTINGS.warning(
-                    node, output.strip(), "Correct " + layout.config(node) + ", or the environment variable that the message mentions."));
+                    node,
+                    output.strip(),
+                    "Correct " + layout.config(node) + ", or the environment variable that the message mentions."));
         } catch (IOException e) {
             report(Check.SETTINGS.unknown(node, "its configuration could not be read: " + e.getMessage()));
         } catch (InterruptedException e) {

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.quorum.process;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.installation.Installation;
@@ -166,7 +165,10 @@ public final class LocalNode {
         if (startedProcess.isAlive()) {
             process.stop(startedProcess.toHandle(), grace);
             failureState = new StartupState(
-                    node, State.NOT_BEGUN, false, withLogTail(node + " had not begun to initialize its data when --wait ran out, and was stopped"));
+                    node,
+                    State.NOT_BEGUN,
+                    false,
+                    withLogTail(node + " had not begun to initialize its data when --wait ran out, and was stopped"));
         }
     }
 

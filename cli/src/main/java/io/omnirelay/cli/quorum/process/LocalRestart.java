@@ -1,7 +1,5 @@
 package io.omnirelay.cli.quorum.process;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.installation.Installation;

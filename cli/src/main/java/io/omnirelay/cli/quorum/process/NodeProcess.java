@@ -1,7 +1,7 @@
 package io.omnirelay.cli.quorum.process;
 
-import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
 import io.omnirelay.pki.SecretFiles;
@@ -179,9 +179,12 @@ public final class NodeProcess {
         process.destroy();
         if (!awaitEnd(process, grace)) {
             process.destroyForcibly();
-            boolean hasExited = awaitEnd(process, Duration.ofSeconds(5));
+            if (!awaitEnd(process, Duration.ofSeconds(5))) {
+                // The pid file stays, so that later commands still find the process.
+                return StopOutcome.SURVIVED_KILL;
+            }
             deletePidFile();
-            return hasExited ? StopOutcome.KILLED : StopOutcome.SURVIVED_KILL;
+            return StopOutcome.KILLED;
         }
         deletePidFile();
         return StopOutcome.STOPPED;

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum.process;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.ops.members.RestartErrors;
@@ -22,10 +23,7 @@ final class NodeProcessErrors {
 
     static RegistryException startInterrupted(InterruptedException cause) {
         return RegistryException.of(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "interrupted while waiting for the nodes to start",
-                "",
-                cause);
+                ErrorCode.DEADLINE_EXCEEDED, "interrupted while waiting for the nodes to start", "", cause);
     }
 
     static RegistryException recoveryFailed(int exitCode, List<String> output) {

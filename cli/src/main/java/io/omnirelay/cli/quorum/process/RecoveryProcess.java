@@ -1,6 +1,5 @@
 package io.omnirelay.cli.quorum.process;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.quorum.process;
+
 import java.time.Duration;
 
 /** The result of stopping a node on this machine. */

@@ -1,8 +1,8 @@
 package io.omnirelay.cli.quorum.process;
-import io.omnirelay.cli.ops.CommandHint;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.ops.CommandHint;
 import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
@@ -25,9 +25,8 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
                     + " omnirelay server run --config FILE";
     private static final String SILENT_NODE_HINT =
             "Check the node's host and the network. If its process is running, it may be starting or frozen.";
-    private static final String STILL_STARTING_HINT =
-            "A node that is running but does not answer may be starting."
-                    + " If it has lost its data, it must first copy the data from the other members.";
+    private static final String STILL_STARTING_HINT = "A node that is running but does not answer may be starting."
+            + " If it has lost its data, it must first copy the data from the other members.";
 
     public QuorumView explain(QuorumView view) {
         LostMembers lost = LostMembers.of(view);
@@ -66,11 +65,13 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
                     : nodeStatus.asDown(error, "", nodeStatus.hasTimedOut() ? SILENT_NODE_HINT : REMOTE_NODE_HINT);
         }
         if (process.find().isPresent()) {
-            return nodeStatus.asRunning(error, withLogTail("its process is running", process.logTail()), STILL_STARTING_HINT);
+            return nodeStatus.asRunning(
+                    error, withLogTail("its process is running", process.logTail()), STILL_STARTING_HINT);
         }
         // A deliberate stop deletes the pid file, whereas a crash leaves it.
         boolean wasStopped = !Files.exists(layout.pid(nodeStatus.node()));
-        return nodeStatus.asDown(error, wasStopped ? "" : withLogTail("its process has exited", process.logTail()), startHint());
+        return nodeStatus.asDown(
+                error, wasStopped ? "" : withLogTail("its process has exited", process.logTail()), startHint());
     }
 
     private String startHint() {

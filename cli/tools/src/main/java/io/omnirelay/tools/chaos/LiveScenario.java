@@ -73,13 +73,15 @@ record LiveScenario(Scenario scenario, MeshKitClient client, String changeTicket
                 scenario.getId(),
                 ScenarioLint.workloads(scenario),
                 faults.stream().map(Fault::name).toList(),
-                members, NO_SEED,
+                members,
+                NO_SEED,
                 Duration.between(startTime, Instant.now()).toSeconds(),
                 rate,
                 RegisterLoad.CLIENTS,
                 startTime.toString(),
                 "omnirelay chaos run FILE --only " + scenario.getId(),
-                NO_SKIPPED_FAULTS, new TreeMap<>());
+                NO_SKIPPED_FAULTS,
+                new TreeMap<>());
         Report.write(
                 directory, new RunResult(test, history, Checkers.check(test.workloads(), history), faults, List.of()));
         // Evaluates the files just written against the scenario's objectives.

@@ -47,7 +47,9 @@ final class RunFlags {
     List<Scenario> select(ScenarioFile file) {
         if (context != null && !yes) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "injecting faults into the quorum of " + context + " requires confirmation", "Confirm with --yes.");
+                    ErrorCode.INVALID_REQUEST,
+                    "injecting faults into the quorum of " + context + " requires confirmation",
+                    "Confirm with --yes.");
         }
         for (String name : only) {
             if (file.getScenariosList().stream().noneMatch(scenario -> hasIdOrTag(scenario, name))) {

@@ -49,7 +49,9 @@ final class ScenarioLint {
 
     private void check(Scenario scenario) {
         id = scenario.getId();
-        require(id.matches("[a-z0-9][a-z0-9-]{0,62}"), "its id must be 1 to 63 lower-case letters, digits or hyphens, and not begin with a hyphen");
+        require(
+                id.matches("[a-z0-9][a-z0-9-]{0,62}"),
+                "its id must be 1 to 63 lower-case letters, digits or hyphens, and not begin with a hyphen");
         scenario.getPrerequisites()
                 .getScenariosList()
                 .forEach(prerequisite -> require(
@@ -69,8 +71,10 @@ final class ScenarioLint {
                     "rollback.within must be at most 60s");
             scenario.getStepsList().forEach(step -> checkExperiment(step, nodeCount(scenario)));
         } else {
-            require(!scenario.hasRollback(), "rollback applies only to experiments; jepsen faults are healed automatically, with"
-                        + " 60s to recover");
+            require(
+                    !scenario.hasRollback(),
+                    "rollback applies only to experiments; jepsen faults are healed automatically, with"
+                            + " 60s to recover");
             scenario.getStepsList().forEach(step -> checkFault(step, workloads(scenario)));
         }
         checkObjectives(scenario.getObjectives(), workloads(scenario));

@@ -43,7 +43,8 @@ final class Suite implements AutoCloseable {
                 .findFirst();
         try {
             if (failedPrerequisite.isPresent()) {
-                evaluator.addFinding(SUITE_VERDICT_SKIPPED, "its prerequisite " + failedPrerequisite.get() + " was not valid");
+                evaluator.addFinding(
+                        SUITE_VERDICT_SKIPPED, "its prerequisite " + failedPrerequisite.get() + " was not valid");
             } else if (!ScenarioLint.hasExperiments(scenario)) {
                 close();
                 SandboxScenario.run(scenario, flags.seed, outputDirectory.resolve(scenario.getId()), evaluator);

@@ -78,7 +78,7 @@ class ChaosCommandTest {
                         "kil needs a duration",
                         "no checker watch",
                         "b is not an earlier",
-                        "loss needs a percent",
+                        "percent must be 1 to 100",
                         "only a minority",
                         "all experiments");
     }

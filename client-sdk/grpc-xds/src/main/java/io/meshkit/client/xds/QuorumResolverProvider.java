@@ -38,7 +38,8 @@ public final class QuorumResolverProvider extends NameResolverProvider {
                 .map(node -> URI.create("//" + node + "/"))
                 .toList();
         if (nodes.stream().anyMatch(node -> node.getHost() == null || node.getPort() < 1 || node.getPort() > 65_535)) {
-            throw new IllegalArgumentException("invalid target " + target + "; expected meshkit:///HOST:PORT,HOST:PORT");
+            throw new IllegalArgumentException(
+                    "invalid target " + target + "; expected meshkit:///HOST:PORT,HOST:PORT");
         }
         return new QuorumResolver(nodes, args);
     }

@@ -77,9 +77,12 @@ public final class MicrometerObserver implements ClientObserver {
                 .tags(this.tags)
                 .strongReference(true)
                 .register(registry);
-        this.shardsLost = counter("shards.lost", "Number of shards that this process lost because its worker lease ended", Tags.empty());
+        this.shardsLost = counter(
+                "shards.lost", "Number of shards that this process lost because its worker lease ended", Tags.empty());
         this.leasesLost = counter(
-                "leases.lost", "Number of leases that expired, or may have expired, despite the MeshKit client's keep-alives", Tags.empty());
+                "leases.lost",
+                "Number of leases that expired, or may have expired, despite the MeshKit client's keep-alives",
+                Tags.empty());
     }
 
     private Counter counter(String name, String description, Tags extraTags) {
@@ -116,7 +119,10 @@ public final class MicrometerObserver implements ClientObserver {
     @Override
     public void watchConnected(String method, boolean isReconnect) {
         if (isReconnect) {
-            counter("watch.reconnects", "Number of times that a watch of the MeshKit client reconnected", Tags.of("method", method))
+            counter(
+                            "watch.reconnects",
+                            "Number of times that a watch of the MeshKit client reconnected",
+                            Tags.of("method", method))
                     .increment();
         }
     }

@@ -1,11 +1,10 @@
 package io.meshkit.client.internal.calls;
-import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.grpc.Metadata;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Callback;
-import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.client.internal.threads.ApplicationCode.Registered;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.threads.Scheduler;

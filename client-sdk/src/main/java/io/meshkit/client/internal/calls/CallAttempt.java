@@ -169,7 +169,8 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
             return;
         }
         Failure failure = status.isOk()
-                ? Failures.fromStatus(Status.INTERNAL.withDescription("the call ended without a response message"), null, node())
+                ? Failures.fromStatus(
+                        Status.INTERNAL.withDescription("the call ended without a response message"), null, node())
                 : Failures.fromStatus(status, trailers, node());
         if (!cancelled) {
             permit.recordFailure(chosenRoute, failure);

@@ -1,53 +1,63 @@
 package io.meshkit.client.internal.calls;
+
 import io.grpc.Status;
-import io.omnirelay.transport.Errors;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
-import java.util.List;
+import io.meshkit.client.TransportKind;
 import io.meshkit.client.internal.calls.Failures.Failure;
+import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.client.http3.Http3ConnectException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import io.meshkit.client.TransportKind;
-import io.meshkit.v1.ErrorDetail;
-import javax.net.ssl.SSLHandshakeException;
-import java.util.Locale;
-import io.meshkit.api.ErrorCode;
-import io.omnirelay.transport.client.http3.Http3ConnectException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
-import io.meshkit.api.RegistryException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /** The errors of calls that originate in the client or the network, as opposed to those that a node returns. */
 public final class CallErrors {
     static final String CONNECTION_REFUSED = "connection refused";
 
     private static final String TIMED_OUT = "the request timed out";
-    private static final String TIMEOUT_HINT = "Increase the timeout, or check the quorum with omnirelay quorum status.";
+    private static final String TIMEOUT_HINT =
+            "Increase the timeout, or check the quorum with omnirelay quorum status.";
 
     private CallErrors() {}
 
     // Settings
 
     public static RegistryException invalidTlsFiles(Exception cause) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "cannot use the TLS files: " + (cause instanceof IllegalArgumentException ? cause.getMessage() : cause), "Check that ca, certificate and key are PEM files, and that the key is not encrypted.", cause);
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot use the TLS files: " + (cause instanceof IllegalArgumentException ? cause.getMessage() : cause),
+                "Check that ca, certificate and key are PEM files, and that the key is not encrypted.",
+                cause);
     }
 
     static RegistryException missingHttpsPort(TransportKind kind, Endpoint endpoint) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "transport " + kind + " needs the HTTPS port of " + endpoint.node() + ", which is not configured", "Add httpsPort to the endpoint, or use transport grpc.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "transport " + kind + " needs the HTTPS port of " + endpoint.node() + ", which is not configured",
+                "Add httpsPort to the endpoint, or use transport grpc.");
     }
 
     static RegistryException unknownNode(@Nullable String node, List<String> knownNodes) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "no endpoint is known for node " + node, "Specify one of these nodes: " + String.join(", ", knownNodes) + ".");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "no endpoint is known for node " + node,
+                "Specify one of these nodes: " + String.join(", ", knownNodes) + ".");
     }
 
     // Requests that were not sent
 
     static Failure connectTimeout(NodeChannel node) {
         ErrorDetail detail = RegistryException.detail(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "timed out connecting to " + node.endpoint(),
-                        TIMEOUT_HINT)
+                        ErrorCode.DEADLINE_EXCEEDED, "timed out connecting to " + node.endpoint(), TIMEOUT_HINT)
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)
                 .build();
         return new Failure(detail, false, false);
@@ -56,9 +66,10 @@ public final class CallErrors {
     static Failure notStarted(int inFlight) {
         ErrorDetail detail = RegistryException.detail(
                         ErrorCode.DEADLINE_EXCEEDED,
-                        "the call was not sent, because it timed out in the client's queue behind " + inFlight + " calls in flight",
+                        "the call was not sent, because it timed out in the client's queue behind " + inFlight
+                                + " calls in flight",
                         "Send fewer concurrent calls, increase the timeout, or check the quorum with omnirelay"
-                        + " quorum status.")
+                                + " quorum status.")
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)
                 .build();
         return new Failure(detail, false, false);
@@ -78,7 +89,8 @@ public final class CallErrors {
         String description =
                 http3Cause == null ? String.valueOf(status.getCause()) : "HTTP/3: " + http3Cause.getMessage();
         // Shorten a refusal, because Netty's native transport adds error numbers that mean nothing to users.
-        String reason = description.toLowerCase(Locale.ROOT).contains(CONNECTION_REFUSED) ? CONNECTION_REFUSED : description;
+        String reason =
+                description.toLowerCase(Locale.ROOT).contains(CONNECTION_REFUSED) ? CONNECTION_REFUSED : description;
         return RegistryException.detail(
                         ErrorCode.NO_QUORUM,
                         "cannot connect to " + node.endpoint() + ": " + reason,
@@ -98,7 +110,8 @@ public final class CallErrors {
     private static String tlsHint(@Nullable Throwable cause) {
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
         if (Failures.findCause(cause, CertificateNotYetValidException.class) != null) {
-            return "The node's certificate is not valid yet, and the local time is " + now + ". Check this host's clock.";
+            return "The node's certificate is not valid yet, and the local time is " + now
+                    + ". Check this host's clock.";
         }
         if (Failures.findCause(cause, CertificateExpiredException.class) != null) {
             return "The node's certificate has expired, and the local time is " + now
@@ -124,19 +137,24 @@ public final class CallErrors {
                         ? "The node probably runs a version that does not support this call. Upgrade the node."
                         : "Check the node's log, and check the quorum with omnirelay quorum status.";
         };
-        return RegistryException.detail(code, "node " + node.endpoint() + ": " + description, hint).build();
+        return RegistryException.detail(code, "node " + node.endpoint() + ": " + description, hint)
+                .build();
     }
 
     static ErrorDetail timedOutAfter(ErrorDetail timeout, ErrorDetail previous) {
-        return timeout.toBuilder().setMessage(TIMED_OUT + "; previous error: " + previous.getMessage()).setHint(previous.getHint()).build();
+        return timeout.toBuilder()
+                .setMessage(TIMED_OUT + "; previous error: " + previous.getMessage())
+                .setHint(previous.getHint())
+                .build();
     }
 
     static ErrorDetail outcomeUnknown(int attempts, ErrorDetail last) {
         return RegistryException.detail(
-                                ErrorCode.DEADLINE_EXCEEDED,
-                                "the outcome of the request is unknown after " + attempts + " attempts; last error: " + last.getMessage(),
-                                last.getHint())
-                        .build();
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the outcome of the request is unknown after " + attempts + " attempts; last error: "
+                                + last.getMessage(),
+                        last.getHint())
+                .build();
     }
 
     static ErrorDetail failedInPrimaryRegion(String region, Failure failure, ErrorDetail detail) {

@@ -1,5 +1,4 @@
 package io.meshkit.client.internal.calls;
-import io.meshkit.client.internal.supervision.Backoff;
 
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
@@ -15,6 +14,7 @@ import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.MethodTraits.Hedging;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.client.internal.calls.PermitQueue.Waiter;
+import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.ErrorDetail;
@@ -398,7 +398,9 @@ public final class CallTask<Q extends Message, R extends Message>
     }
 
     private RegistryException unknownNode() {
-        return CallErrors.unknownNode(settings.node(), regionRoute.router().nodes().stream().map(NodeChannel::node).toList());
+        return CallErrors.unknownNode(
+                settings.node(),
+                regionRoute.router().nodes().stream().map(NodeChannel::node).toList());
     }
 
     @Override

@@ -14,11 +14,6 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Objects;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -101,8 +96,6 @@ public final class Failures {
                 false);
     }
 
-    
-
     /** Returns the failure for a request that may have been sent but received no response. */
     static Failure responseTimeout(NodeChannel node) {
         return fromStatus(Status.DEADLINE_EXCEEDED, null, node);
@@ -134,8 +127,7 @@ public final class Failures {
                 .build();
         return switch (failure.code()) {
             case UNAUTHENTICATED, FORBIDDEN, LIMIT_EXCEEDED, INVALID_REQUEST -> unknown;
-            case OVERLOADED, NO_LEADER, NO_QUORUM ->
-                CallErrors.outcomeUnknown(attempts, detail);
+            case OVERLOADED, NO_LEADER, NO_QUORUM -> CallErrors.outcomeUnknown(attempts, detail);
             default -> detail.hasPrimary() || !failure.fromNode() || !isSameRegion ? unknown : detail;
         };
     }
@@ -149,8 +141,6 @@ public final class Failures {
                         || findCause(cause, UnknownHostException.class) != null
                         || findCause(cause, UnresolvedAddressException.class) != null);
     }
-
-    
 
     static @Nullable Throwable findCause(@Nullable Throwable throwable, Class<? extends Throwable> type) {
         Throwable cause = throwable;

@@ -1,5 +1,4 @@
 package io.meshkit.client.internal.calls;
-import io.meshkit.client.internal.supervision.Backoff;
 
 import com.google.protobuf.Message;
 import io.grpc.Channel;
@@ -13,6 +12,7 @@ import io.meshkit.client.TransportMode;
 import io.meshkit.client.TransportStats;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
+import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.client.internal.threads.Scheduler;
 import io.meshkit.v1.KeepAliveRequest;
 import io.omnirelay.transport.TlsSource;
@@ -127,8 +127,6 @@ public final class NodeChannel {
             throw CallErrors.invalidTlsFiles(e);
         }
     }
-
-    
 
     public Endpoint endpoint() {
         return channels.endpoint();

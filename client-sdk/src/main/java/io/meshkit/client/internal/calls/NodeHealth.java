@@ -1,6 +1,6 @@
 package io.meshkit.client.internal.calls;
-import io.meshkit.client.internal.supervision.Backoff;
 
+import io.meshkit.client.internal.supervision.Backoff;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.meshkit.client.internal.calls;
-import io.meshkit.client.internal.supervision.Backoff;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.v1.ErrorDetail;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,7 +2,7 @@ package io.meshkit.client.internal.calls;
 
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.TlsSource;
-import io.omnirelay.transport.internal.PemTexts;
+import io.omnirelay.transport.internal.tls.PemTexts;
 import java.io.IOException;
 
 /**

@@ -66,7 +66,8 @@ public record TrustAnchor(String quorumId, List<X509Certificate> certificates) {
             try (InputStream body = response.body()) {
                 String text = new String(body.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
                 if (response.statusCode() != 200 || !text.startsWith(QUORUM_ID_PREFIX)) {
-                    throw new IOException("the server did not return a quorum's CA certificates (HTTP status " + response.statusCode() + ")");
+                    throw new IOException("the server did not return a quorum's CA certificates (HTTP status "
+                            + response.statusCode() + ")");
                 }
                 return parse(text);
             }

@@ -1,7 +1,5 @@
 package io.meshkit.client.internal.shards;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.OwnedShard;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;

@@ -1,24 +1,34 @@
 package io.meshkit.client.internal.shards;
+
 import io.meshkit.api.ErrorCode;
-import org.jspecify.annotations.Nullable;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.TaskErrors;
 import java.util.concurrent.TimeUnit;
-import io.meshkit.api.RegistryException;
+import org.jspecify.annotations.Nullable;
 
 /** The errors of a worker and of the shards that it holds. */
 final class OwnershipErrors {
     private OwnershipErrors() {}
 
     static RegistryException notOwned(HeldShard shard) {
-        return RegistryException.of(ErrorCode.LEASE_EXPIRED, shard + " is no longer owned by this worker", "Stop working on the shard.");
+        return RegistryException.of(
+                ErrorCode.LEASE_EXPIRED, shard + " is no longer owned by this worker", "Stop working on the shard.");
     }
 
     static RegistryException slowHandler(@Nullable HeldShard shard, String activity, long nanos) {
-        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, shard + ": its handler has been " + activity + " for " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s", "Take a thread dump to see where it is blocked. No other worker can take the shard meanwhile.");
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                shard + ": its handler has been " + activity + " for " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s",
+                "Take a thread dump to see where it is blocked. No other worker can take the shard meanwhile.");
     }
 
     static RegistryException nodeIdInUse(String worker, RegistryException rejection) {
-        return RegistryException.of(rejection.code(), "another process has the node id of " + worker + ", or an earlier process exited without deregistering: " + rejection.detail().getMessage(), "Give each process its own node id."
+        return RegistryException.of(
+                rejection.code(),
+                "another process has the node id of " + worker
+                        + ", or an earlier process exited without deregistering: "
+                        + rejection.detail().getMessage(),
+                "Give each process its own node id."
                         + " This process gets its shards when the other process's lease expires.");
     }
 

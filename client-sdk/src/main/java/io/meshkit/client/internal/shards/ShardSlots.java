@@ -1,10 +1,9 @@
 package io.meshkit.client.internal.shards;
-import io.meshkit.client.internal.supervision.TaskErrors;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.ShardSlot.Phase;
-import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardClaimOutcome;
 import io.meshkit.v1.ShardHolder;

@@ -1,7 +1,5 @@
 package io.meshkit.client.internal.supervision;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.threads.Scheduler;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

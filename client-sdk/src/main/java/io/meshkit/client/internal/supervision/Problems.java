@@ -1,6 +1,5 @@
 package io.meshkit.client.internal.supervision;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.TaskStatus;
 import java.util.Locale;
@@ -15,12 +14,8 @@ public final class Problems {
     public static RegistryException of(Throwable failure) {
         boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
         Throwable cause = isWrapper && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof RegistryException error
-                ? error
-                : TaskErrors.callFailed(cause);
+        return cause instanceof RegistryException error ? error : TaskErrors.callFailed(cause);
     }
-
-    
 
     /** Returns a name such as "leader loop billing". */
     public static String title(TaskStatus.Kind kind, String name) {
@@ -49,6 +44,4 @@ public final class Problems {
             default -> "Check the quorum with omnirelay doctor.";
         };
     }
-
-    
 }

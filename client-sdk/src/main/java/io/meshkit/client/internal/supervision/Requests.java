@@ -1,6 +1,5 @@
 package io.meshkit.client.internal.supervision;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -17,12 +16,14 @@ public final class Requests {
     private Requests() {}
 
     public static void requireId(String subject, String id) {
-        if (!ID.matcher(id).matches()) { throw TaskErrors.invalidId(subject, id); }
+        if (!ID.matcher(id).matches()) {
+            throw TaskErrors.invalidId(subject, id);
+        }
     }
 
     public static void requireTtl(Duration ttl) {
-        if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) { throw TaskErrors.ttlOutOfRange(ttl); }
+        if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
+            throw TaskErrors.ttlOutOfRange(ttl);
+        }
     }
-
-    
 }

@@ -1,18 +1,23 @@
 package io.meshkit.client.internal.supervision;
-import java.time.Duration;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import java.time.Duration;
 
 /** The errors that all kinds of background task share. */
 public final class TaskErrors {
     private TaskErrors() {}
 
     static RegistryException invalidId(String subject, String id) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the " + subject + " \"" + id + "\" is invalid", "Use 1 to 128 letters, digits, dots, underscores or hyphens, and start with a letter or digit.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the " + subject + " \"" + id + "\" is invalid",
+                "Use 1 to 128 letters, digits, dots, underscores or hyphens, and start with a letter or digit.");
     }
 
     static RegistryException ttlOutOfRange(Duration ttl) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the TTL " + ttl + " is out of range", "Use a TTL from 1 s to 1 day.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST, "the TTL " + ttl + " is out of range", "Use a TTL from 1 s to 1 day.");
     }
 
     static RegistryException callFailed(Throwable cause) {
@@ -20,7 +25,10 @@ public final class TaskErrors {
     }
 
     static RegistryException callbackBlocked(String description, Thread thread, long seconds) {
-        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, description + " has not returned for " + seconds + " s", "Take a thread dump to see where thread " + thread.getName() + " is blocked.");
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                description + " has not returned for " + seconds + " s",
+                "Take a thread dump to see where thread " + thread.getName() + " is blocked.");
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.meshkit.client.internal.watches;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchEvent;
@@ -231,7 +230,8 @@ public final class InformerCache<T extends Message> {
     private Map<String, TreeSet<String>> byKey(String index) {
         Map<String, TreeSet<String>> byKey = indexes.get(index);
         if (byKey == null) {
-            throw new IllegalArgumentException("unknown index " + index + "; the informer has the indexes " + new TreeSet<>(indexes.keySet()));
+            throw new IllegalArgumentException(
+                    "unknown index " + index + "; the informer has the indexes " + new TreeSet<>(indexes.keySet()));
         }
         return byKey;
     }

@@ -63,7 +63,8 @@ public final class WatchPublisher implements Flow.Publisher<WatchResponse> {
         public void request(long count) {
             if (count <= 0) {
                 end();
-                subscriber.onError(new IllegalArgumentException("a subscriber must request at least 1 message, but requested " + count));
+                subscriber.onError(new IllegalArgumentException(
+                        "a subscriber must request at least 1 message, but requested " + count));
                 return;
             }
             // A sum that overflows means unbounded demand.

@@ -97,7 +97,8 @@ final class WatchResumeState {
         }
         if (resumed) {
             if (message.getRevision() > revision) {
-                return protocolViolation("it resumed after revision " + message.getRevision() + ", but the last delivered revision is " + revision);
+                return protocolViolation("it resumed after revision " + message.getRevision()
+                        + ", but the last delivered revision is " + revision);
             }
             opened = true;
             return Verdict.SKIP;
@@ -107,7 +108,8 @@ final class WatchResumeState {
             return protocolViolation("it did not send the requested initial state");
         }
         if (needsInitialState && !linearizable && message.getRevision() < revision) {
-            return protocolViolation("its initial state is at revision " + message.getRevision() + ", older than the last delivered revision " + revision);
+            return protocolViolation("its initial state is at revision " + message.getRevision()
+                    + ", older than the last delivered revision " + revision);
         }
         opened = true;
         synced = false;
@@ -118,7 +120,8 @@ final class WatchResumeState {
 
     private Verdict onSynced(WatchResponse message) {
         if (message.getRevision() < revision) {
-            return protocolViolation("it sent SYNCED at revision " + message.getRevision() + ", older than the last delivered revision " + revision);
+            return protocolViolation("it sent SYNCED at revision " + message.getRevision()
+                    + ", older than the last delivered revision " + revision);
         }
         receivingInitialState = false;
         boolean wasSynced = synced;

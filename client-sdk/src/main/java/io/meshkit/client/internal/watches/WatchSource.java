@@ -10,7 +10,6 @@ import io.meshkit.client.RetryPolicy;
 import io.meshkit.client.WatchSettings;
 import io.meshkit.client.WatchSignal;
 import io.meshkit.client.internal.calls.AttemptPermit;
-import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeChannel;
@@ -18,6 +17,7 @@ import io.meshkit.client.internal.calls.NodeRouter;
 import io.meshkit.client.internal.calls.PermitQueue.Waiter;
 import io.meshkit.client.internal.calls.RegionDiscovery;
 import io.meshkit.client.internal.calls.RegionRoute;
+import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.watches.WatchStream.Arrival;
@@ -353,9 +353,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
             return;
         }
         NodeChannel node = current.node();
-        Failure failure = streamFailure != null
-                ? streamFailure
-                : WatchErrors.streamEnded(node);
+        Failure failure = streamFailure != null ? streamFailure : WatchErrors.streamEnded(node);
         if (!regionRoute.needsReroute()) {
             current.recordFailure(failure);
         }
@@ -448,8 +446,6 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         backingOff = false;
         wake.run();
     }
-
-    
 
     /** Cancels the current stream, if any. Thread-safe. */
     void cancelStream() {

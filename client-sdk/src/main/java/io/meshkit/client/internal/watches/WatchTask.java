@@ -1,6 +1,5 @@
 package io.meshkit.client.internal.watches;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.TaskStatus;
 import io.meshkit.client.Watch;
@@ -86,10 +85,7 @@ final class WatchTask implements Watch {
         } catch (InformerFailedException e) {
             finish(e.error());
         } catch (RuntimeException | Error e) {
-            finish(
-                    closed
-                            ? null
-                            : WatchErrors.unexpected(e));
+            finish(closed ? null : WatchErrors.unexpected(e));
         }
         if (hasMore || wakeups.addAndGet(-handled) > 0) {
             watches.executor().execute(this::run);

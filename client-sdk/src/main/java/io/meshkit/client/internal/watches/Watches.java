@@ -1,7 +1,6 @@
 package io.meshkit.client.internal.watches;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.TaskStatus;
 import io.meshkit.client.Watch;

@@ -55,7 +55,8 @@ public final class LinearizabilityChecker<S> {
         }
         if (verdict == Verdict.VALID && linearizedCount == 0) {
             // The search ordered no operation at all, so the history proves nothing.
-            return new Report(Verdict.UNKNOWN, "nothing to check: the history has no completed operations", resultsByKey);
+            return new Report(
+                    Verdict.UNKNOWN, "nothing to check: the history has no completed operations", resultsByKey);
         }
         return new Report(verdict, summary(resultsByKey), resultsByKey);
     }
@@ -64,7 +65,8 @@ public final class LinearizabilityChecker<S> {
         for (Operation operation : operations) {
             if (!model.supports(operation)) {
                 // The model does not support this kind of operation, so no search is run and its results are empty.
-                return new Linearization(Verdict.UNKNOWN, "the model does not support operation " + operation, List.of(), null, 0);
+                return new Linearization(
+                        Verdict.UNKNOWN, "the model does not support operation " + operation, List.of(), null, 0);
             }
         }
         return WingGongLoweSearch.check(model, operations, budgetPerKey);

@@ -76,7 +76,7 @@ public final class RegisterChecker implements Checker {
         }
         // The counterexample is minimal: without any one of the non-context operations, a valid order would exist.
         lines.add("⇒ no order of these operations matches both their results and their timing; removing"
-                        + " any one that has no note in parentheses resolves the conflict");
+                + " any one that has no note in parentheses resolves the conflict");
         return new Counterexample("key " + key + " is not linearizable", lines, indexes);
     }
 }

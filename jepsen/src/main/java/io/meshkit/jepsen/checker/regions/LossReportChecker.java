@@ -48,16 +48,20 @@ public final class LossReportChecker implements Checker {
                 records += change.after().sequence() - change.before().sequence();
                 if (!unreportedLosses.remove(change)) {
                     findings.violation(
-                            "the loss report lists a change twice, or one that was not lost", List.of(lossReport), change.toString());
+                            "the loss report lists a change twice, or one that was not lost",
+                            List.of(lossReport),
+                            change.toString());
                 }
             }
             if (records != JsonFields.number(JsonFields.object(lossReport.value()), "records")) {
                 findings.violation(
-                        "the loss report's count does not match its list of changes", List.of(lossReport), "the list has " + records);
+                        "the loss report's count does not match its list of changes",
+                        List.of(lossReport),
+                        "the list has " + records);
             }
         }
-        unreportedLosses.forEach(change ->
-                findings.violation("a lost change is missing from the loss report", replication.sourceEvents(change), change.toString()));
+        unreportedLosses.forEach(change -> findings.violation(
+                "a lost change is missing from the loss report", replication.sourceEvents(change), change.toString()));
         return findings.toJudgement(CHANGES);
     }
 }

@@ -43,7 +43,9 @@ public final class NoLossChecker implements Checker {
             findings.count(ACKNOWLEDGED_WRITES, attempt.isOk() ? 1 : 0);
             if (attempt.isOkWithChange() && effects.stream().noneMatch(change -> matchesRequest(change, attempt))) {
                 findings.violation(
-                        "an acknowledged write is in no region's log", attempt.events(), "changes with its request id: " + effects);
+                        "an acknowledged write is in no region's log",
+                        attempt.events(),
+                        "changes with its request id: " + effects);
             } else if (attempt.isFail() && !effects.isEmpty()) {
                 findings.violation("a rejected write was applied", attempt.events(), effects.toString());
             } else if (effects.stream().filter(replication::hasSurvived).count() > 1) {

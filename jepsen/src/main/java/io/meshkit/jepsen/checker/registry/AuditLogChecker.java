@@ -1,14 +1,14 @@
 package io.meshkit.jepsen.checker.registry;
-import io.meshkit.jepsen.checker.Attempt;
-import io.meshkit.jepsen.checker.Checker;
-import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.JsonFields;
+import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
@@ -99,8 +99,8 @@ public final class AuditLogChecker implements Checker {
         JsonElement stateRevision = event.details().get("rev");
         long revision = JsonFields.isNumber(stateRevision) ? stateRevision.getAsLong() : rows.lastKey();
         if (rows.lastKey() < revision) {
-            findings.markUnknown(
-                    "the audit log of " + FinalReads.nodeOf(event) + " ends before the node's final revision " + revision);
+            findings.markUnknown("the audit log of " + FinalReads.nodeOf(event)
+                    + " ends before the node's final revision " + revision);
             return;
         }
         boolean startsAtFirstRevision = rows.firstKey() == 1;

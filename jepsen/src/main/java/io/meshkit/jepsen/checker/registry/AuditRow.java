@@ -1,10 +1,10 @@
 package io.meshkit.jepsen.checker.registry;
-import io.meshkit.jepsen.checker.JsonFields;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.meshkit.jepsen.checker.JsonFields;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.HistoryException;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.meshkit.jepsen.checker.registry;
+
+import com.google.gson.JsonObject;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
 import io.meshkit.jepsen.checker.Judgement;
-
-import com.google.gson.JsonObject;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
@@ -40,7 +40,8 @@ public final class AvailabilityChecker implements Checker {
             switch (event.opName()) {
                 case "client-failed" -> findings.violation("a call failed", List.of(event), "no call may fail");
                 case "client-lost" ->
-                    findings.violation("a client lost a lease or a shard", List.of(event), "leases and shards must be kept");
+                    findings.violation(
+                            "a client lost a lease or a shard", List.of(event), "leases and shards must be kept");
                 case "client-waited" -> checkWait(findings, event, elections);
                 case "client-end" -> {
                     JsonObject counts = JsonFields.object(event.value());

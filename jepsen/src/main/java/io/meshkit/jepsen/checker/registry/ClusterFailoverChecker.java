@@ -1,11 +1,11 @@
 package io.meshkit.jepsen.checker.registry;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.Judgement;
-
-import com.google.gson.JsonArray;
-import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.history.History;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.meshkit.jepsen.checker.registry;
+
+import com.google.gson.JsonElement;
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.RetryMerger;
-
-import com.google.gson.JsonElement;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -96,8 +96,8 @@ public final class FencingChecker implements Checker {
                                 ? "an older " + tokenField + " was granted after a newer one"
                                 : "an old " + tokenField + " was accepted",
                         Attempt.events(newestBeforeCall.getValue(), attempt),
-                        tokenField + " " + requireToken(newestBeforeCall.getValue()) + " had been returned before the call with " + tokenField
-                                + " " + token + " began");
+                        tokenField + " " + requireToken(newestBeforeCall.getValue())
+                                + " had been returned before the call with " + tokenField + " " + token + " began");
             }
             Map.Entry<Integer, Attempt> newestSoFar = newestByReturn.lastEntry();
             if (newestSoFar == null || token > requireToken(newestSoFar.getValue())) {

@@ -1,8 +1,8 @@
 package io.meshkit.jepsen.checker.registry;
-import io.meshkit.jepsen.checker.JsonFields;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import io.meshkit.jepsen.checker.JsonFields;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.meshkit.jepsen.checker.registry;
+
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.RetryMerger;
-
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;

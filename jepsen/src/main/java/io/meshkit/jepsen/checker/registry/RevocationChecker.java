@@ -1,9 +1,9 @@
 package io.meshkit.jepsen.checker.registry;
+
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.Judgement;
-
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;

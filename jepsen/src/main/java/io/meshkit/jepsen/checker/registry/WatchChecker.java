@@ -1,8 +1,8 @@
 package io.meshkit.jepsen.checker.registry;
+
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.Judgement;
-
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.TreeMap;

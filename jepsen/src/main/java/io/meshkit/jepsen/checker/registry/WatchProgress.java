@@ -1,9 +1,9 @@
 package io.meshkit.jepsen.checker.registry;
-import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.JsonFields;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.JsonFields;
 import io.meshkit.jepsen.history.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +100,9 @@ final class WatchProgress {
         checkNothingMissed(revision, event);
         if (position != UNKNOWN_POSITION && revision < position) {
             reportViolation(
-                    "a watch bookmark has an older revision than an earlier event", event, "everything up to revision " + position + " had been delivered");
+                    "a watch bookmark has an older revision than an earlier event",
+                    event,
+                    "everything up to revision " + position + " had been delivered");
             return;
         }
         moveTo(revision, event);

@@ -57,7 +57,7 @@ public final class ExclusiveOwnershipChecker implements Checker {
                 String.format(
                         Locale.ROOT,
                         "%s works on it until +%.3f ms under epoch %d, %s from +%.3f ms under epoch %d: %.3f"
-                        + " ms of overlap",
+                                + " ms of overlap",
                         earlierPeriod.worker(),
                         earlierPeriod.toNanos() / 1e6,
                         earlierPeriod.epoch(),

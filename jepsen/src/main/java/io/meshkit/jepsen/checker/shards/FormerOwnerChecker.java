@@ -117,7 +117,8 @@ public final class FormerOwnerChecker implements Checker {
                     events.add(period.first());
                     events.sort(Comparator.comparingLong(io.meshkit.jepsen.history.Event::index));
                     findings.violation(
-                            "a write by a former owner of shard " + shard + " was accepted: " + attempt.stringDetail("worker"),
+                            "a write by a former owner of shard " + shard + " was accepted: "
+                                    + attempt.stringDetail("worker"),
                             events,
                             period.worker() + " already worked on it under epoch " + period.epoch()
                                     + " when the write under epoch " + epoch + " began");

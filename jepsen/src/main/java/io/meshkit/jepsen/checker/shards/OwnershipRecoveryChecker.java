@@ -81,8 +81,8 @@ public final class OwnershipRecoveryChecker implements Checker {
             } else if (shardPeriods.stream().noneMatch(period -> period.toNanos() > healEvent.timeNanos())) {
                 // The history ends before the limit has passed, so it does not show whether the shard would have
                 // recovered.
-                findings.markUnknown(
-                        "no worker processed shard " + shard + " after the last fault, but the history ends before the time limit for recovery");
+                findings.markUnknown("no worker processed shard " + shard
+                        + " after the last fault, but the history ends before the time limit for recovery");
             }
         }
         findings.count("longest ms without an owner after the last fault", TimeUnit.NANOSECONDS.toMillis(longest));

@@ -126,12 +126,15 @@ public final class RebalancePlanChecker implements Checker {
             boolean isNextAttempt =
                     !previousState.state().equals(MOVING) && currentState.attempts() == previousState.attempts() + 1;
             // A move in progress must either be unchanged, or have just started with its attempt count raised by one.
-            problem = isSameAttempt || isNextAttempt ? null : "the move was already in progress, and changed without a new attempt";
+            problem = isSameAttempt || isNextAttempt
+                    ? null
+                    : "the move was already in progress, and changed without a new attempt";
         }
         if (problem != null) {
             reportViolation(
                     findings,
-                    "a move of plan " + plan + " was executed twice: shard " + JsonFields.text(currentState.move(), "shard"),
+                    "a move of plan " + plan + " was executed twice: shard "
+                            + JsonFields.text(currentState.move(), "shard"),
                     List.of(previousState.describe(), currentState.describe(), "⇒ " + problem),
                     read);
         }

@@ -111,7 +111,10 @@ final class VersionOrders {
             Txn writer = writer(key, element);
             if (writer == null) {
                 reportViolation(
-                        findings, "a read returned an element that was never written", txn, "no transaction appended " + element + " to " + key);
+                        findings,
+                        "a read returned an element that was never written",
+                        txn,
+                        "no transaction appended " + element + " to " + key);
             } else if (writer.attempt().isFail()) {
                 findings.violation(
                         "a read saw the write of a failed transaction (G1a)",

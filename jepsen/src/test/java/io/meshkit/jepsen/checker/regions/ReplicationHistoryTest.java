@@ -2,9 +2,9 @@ package io.meshkit.jepsen.checker.regions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.Verdict;
+import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.history.History;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -41,8 +41,7 @@ public final class AccessChecks {
     }
 
     static void checkGroup(String field, String group, Check check) {
-        check.that(
-                isGroup(group), () -> AccessErrors.invalidGroup(field, group));
+        check.that(isGroup(group), () -> AccessErrors.invalidGroup(field, group));
     }
 
     /** Checks a list of group names. Every valid principal name is also a valid group name. */
@@ -58,17 +57,16 @@ public final class AccessChecks {
                 field,
                 verbs.size(),
                 i -> check.that(
-                        RPC_NAME.matcher(verbs.get(i)).matches(), () -> AccessErrors.invalidVerb(field + "[" + i + "]", verbs.get(i))));
+                        RPC_NAME.matcher(verbs.get(i)).matches(),
+                        () -> AccessErrors.invalidVerb(field + "[" + i + "]", verbs.get(i))));
     }
 
     static void checkRole(Role role, Check check) {
         check.id("role.name", role.getName())
-                .that(
-                        !role.getName().startsWith(BUILT_IN_ROLE_PREFIX), () -> AccessErrors.reservedRoleName(role))
+                .that(!role.getName().startsWith(BUILT_IN_ROLE_PREFIX), () -> AccessErrors.reservedRoleName(role))
                 .meta("role.meta", role.getMeta())
                 .text("role.description", role.getDescription())
-                .that(
-                        role.getPermissionsCount() > 0, AccessErrors::roleWithoutPermissions)
+                .that(role.getPermissionsCount() > 0, AccessErrors::roleWithoutPermissions)
                 .atMost(DomainLimits.PERMISSIONS_MAX, role.getPermissionsCount(), "role.permissions", "elements");
         for (int i = 0; i < role.getPermissionsCount() && check.isClean(); i++) {
             Permission permission = role.getPermissions(i);
@@ -93,14 +91,14 @@ public final class AccessChecks {
         switch (binding.getSubjectCase()) {
             case PRINCIPAL -> checkPrincipal("binding.principal", binding.getPrincipal(), check);
             case GROUP -> checkGroup("binding.group", binding.getGroup(), check);
-            case SUBJECT_NOT_SET ->
-                check.fail(AccessErrors.bindingWithoutSubject());
+            case SUBJECT_NOT_SET -> check.fail(AccessErrors.bindingWithoutSubject());
         }
         // Checks that a binding has lock names if and only if it has the built-in role for locks.
         LockRole.check(binding, check);
         check.id("binding.role", binding.getRole())
                 .that(
-                        !binding.getRole().startsWith(BUILT_IN_ROLE_PREFIX) || hasBuiltInRole(binding), () -> AccessErrors.unknownBuiltInRole(binding))
+                        !binding.getRole().startsWith(BUILT_IN_ROLE_PREFIX) || hasBuiltInRole(binding),
+                        () -> AccessErrors.unknownBuiltInRole(binding))
                 .ids("binding.namespaces", binding.getNamespacesList())
                 .ids("binding.clusters", binding.getClustersList())
                 .ids("binding.peerRoles", binding.getPeerRolesList())

@@ -43,14 +43,16 @@ final class AccessErrors {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
                 caller.principal() + " may not use " + rule.rpcName(),
-                "This RPC requires the scope " + RpcRule.scopeName(rule.scope()) + ", which an administrator can grant.");
+                "This RPC requires the scope " + RpcRule.scopeName(rule.scope())
+                        + ", which an administrator can grant.");
     }
 
     static ErrorDetail limitedToSomeRecords(Caller caller, RpcRule rule) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
                 caller.principal() + " may use " + rule.rpcName() + " only on the records that its role bindings cover",
-                "Restrict the request to those records, for example by namespace or cluster, or have an" + " administrator grant an unrestricted binding.");
+                "Restrict the request to those records, for example by namespace or cluster, or have an"
+                        + " administrator grant an unrestricted binding.");
     }
 
     static ErrorDetail recordNotCovered(Caller caller, RpcRule rule) {
@@ -63,7 +65,8 @@ final class AccessErrors {
     static ErrorDetail systemRecord(Caller caller, RpcRule rule, RecordRef<?> ref) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
-                caller.principal() + " may not use " + rule.rpcName() + " on " + ref.kind().name() + " " + ref.name() + ", which configures the registry itself",
+                caller.principal() + " may not use " + rule.rpcName() + " on "
+                        + ref.kind().name() + " " + ref.name() + ", which configures the registry itself",
                 "Use a credential with the scope mesh.admin.");
     }
 
@@ -74,12 +77,14 @@ final class AccessErrors {
                 "Only the registry itself can run this operation. Use a public RPC.");
     }
 
-    static ErrorDetail referenceForbidden(String field, String recordsDescription, Caller caller, List<String> rpcNames) {
+    static ErrorDetail referenceForbidden(
+            String field, String recordsDescription, Caller caller, List<String> rpcNames) {
         return Errors.ofField(
                 ErrorCode.FORBIDDEN,
                 field,
                 field + " refers to " + recordsDescription + ", for which " + caller.principal() + " lacks permission",
-                "Have an administrator grant one of these RPCs on the referenced records: " + String.join(", ", rpcNames) + ".");
+                "Have an administrator grant one of these RPCs on the referenced records: "
+                        + String.join(", ", rpcNames) + ".");
     }
 
     // Roles and bindings
@@ -88,7 +93,8 @@ final class AccessErrors {
         return Errors.invalid(
                 field,
                 "invalid principal " + Check.quote(principal),
-                "Use 1 to 256 letters, digits or the characters ._@:/+=-, starting with a letter or" + " digit. The prefixes " + String.join(" and ", Caller.RESERVED) + " are reserved.");
+                "Use 1 to 256 letters, digits or the characters ._@:/+=-, starting with a letter or"
+                        + " digit. The prefixes " + String.join(" and ", Caller.RESERVED) + " are reserved.");
     }
 
     static ErrorDetail invalidGroup(String field, String group) {
@@ -100,9 +106,7 @@ final class AccessErrors {
 
     static ErrorDetail invalidVerb(String field, String verb) {
         return Errors.invalid(
-                field,
-                "invalid verb " + Check.quote(verb),
-                "Specify the name of an RPC, such as CordonPeer.");
+                field, "invalid verb " + Check.quote(verb), "Specify the name of an RPC, such as CordonPeer.");
     }
 
     static ErrorDetail reservedRoleName(Role role) {
@@ -113,17 +117,11 @@ final class AccessErrors {
     }
 
     static ErrorDetail roleWithoutPermissions() {
-        return Errors.invalid(
-                "role.permissions",
-                "the role has no permissions",
-                "Specify at least one permission.");
+        return Errors.invalid("role.permissions", "the role has no permissions", "Specify at least one permission.");
     }
 
     static ErrorDetail bindingWithoutSubject() {
-        return Errors.invalid(
-                "binding.principal",
-                "the binding has no subject",
-                "Specify a principal or a group.");
+        return Errors.invalid("binding.principal", "the binding has no subject", "Specify a principal or a group.");
     }
 
     static ErrorDetail unknownBuiltInRole(Binding binding) {
@@ -150,21 +148,24 @@ final class AccessErrors {
     static ErrorDetail bindingExpired(Binding binding, long nowMs) {
         return Errors.invalid(
                 "binding.expiresAt",
-                "the binding's expiry time " + Instant.ofEpochMilli(Times.unixMs(binding.getExpiresAt())) + " is in the past; the current time is " + Instant.ofEpochMilli(nowMs),
+                "the binding's expiry time " + Instant.ofEpochMilli(Times.unixMs(binding.getExpiresAt()))
+                        + " is in the past; the current time is " + Instant.ofEpochMilli(nowMs),
                 "Specify a future time, or omit it. To grant the binding anyway, use --force.");
     }
 
     static ErrorDetail incompatibleLimits() {
         return Errors.invalid(
                 "binding.clusters",
-                "the binding would match no record, because it combines limits for different kinds of" + " records: namespaces (shards), clusters or peer roles (peers), and config names",
+                "the binding would match no record, because it combines limits for different kinds of"
+                        + " records: namespaces (shards), clusters or peer roles (peers), and config names",
                 "Grant a separate binding for each kind. To grant the binding anyway, use --force.");
     }
 
     static ErrorDetail locksWithOtherLimits() {
         return Errors.invalid(
                 "binding.locks",
-                "the binding would match no record, because it combines locks with namespaces, clusters," + " peer roles or config names",
+                "the binding would match no record, because it combines locks with namespaces, clusters,"
+                        + " peer roles or config names",
                 "Grant a separate binding for the locks. To grant the binding anyway, use --force.");
     }
 
@@ -173,7 +174,8 @@ final class AccessErrors {
                 "binding.clusters",
                 "cluster",
                 cluster,
-                similarId.map(id -> "Did you mean " + id + "? ").orElse("") + "Create the cluster first. To grant the binding anyway, use --force.");
+                similarId.map(id -> "Did you mean " + id + "? ").orElse("")
+                        + "Create the cluster first. To grant the binding anyway, use --force.");
     }
 
     static ErrorDetail lockRoleWithoutLocks() {
@@ -198,8 +200,10 @@ final class AccessErrors {
 
     static ErrorDetail adminAccessWouldEnd(String recordDescription, long endsAtMs) {
         return Errors.precondition(
-                "without " + recordDescription + ", no administrator would have a valid credential" + (endsAtMs == AdminAccess.NONE ? "" : " after " + Instant.ofEpochMilli(endsAtMs)),
-                "First issue an administrator token that is valid for more than a week, or bind" + " mesh.admin to the SPIFFE id of a client certificate. To proceed anyway, use --force.");
+                "without " + recordDescription + ", no administrator would have a valid credential"
+                        + (endsAtMs == AdminAccess.NONE ? "" : " after " + Instant.ofEpochMilli(endsAtMs)),
+                "First issue an administrator token that is valid for more than a week, or bind"
+                        + " mesh.admin to the SPIFFE id of a client certificate. To proceed anyway, use --force.");
     }
 
     // Tokens
@@ -226,14 +230,11 @@ final class AccessErrors {
 
     static ErrorDetail tokenNeverExpires(AccessToken token) {
         return Errors.precondition(
-                "token " + token.getId() + " does not expire",
-                "Keep using the token. It needs no renewal.");
+                "token " + token.getId() + " does not expire", "Keep using the token. It needs no renewal.");
     }
 
     static ErrorDetail tokenExpired(AccessToken token) {
-        return Errors.precondition(
-                "token " + token.getId() + " has expired",
-                "Issue a new token.");
+        return Errors.precondition("token " + token.getId() + " has expired", "Issue a new token.");
     }
 
     static ErrorDetail renewalPeriodDiffers(AccessToken token) {

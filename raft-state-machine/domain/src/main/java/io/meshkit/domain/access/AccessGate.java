@@ -58,9 +58,7 @@ public final class AccessGate implements EntryApplier.AuthoritySource {
         @Override
         public @Nullable ErrorDetail checkAccess(Message operation, long timeMs) {
             // Only client RPCs have a rule. An operation without one is internal, and is allowed (null means no error).
-            return RpcRule.of(operation) == null
-                    ? null
-                    : AccessErrors.callerRequired(operation);
+            return RpcRule.of(operation) == null ? null : AccessErrors.callerRequired(operation);
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.bootstrap.JoinTokenKind;
 
+import io.meshkit.domain.bootstrap.JoinTokenKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.records.SecretRows;
 import io.meshkit.storage.StoreView;

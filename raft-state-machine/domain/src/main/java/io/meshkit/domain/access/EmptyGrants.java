@@ -43,7 +43,8 @@ final class EmptyGrants {
         }
         for (String cluster : binding.getClustersList()) {
             if (!CLUSTER.exists(context.view(), CLUSTER.ref(cluster))) {
-                return AccessErrors.clusterNotFound(cluster, NameSuggester.closest(cluster, clusterIds(context.view())));
+                return AccessErrors.clusterNotFound(
+                        cluster, NameSuggester.closest(cluster, clusterIds(context.view())));
             }
         }
         return null;

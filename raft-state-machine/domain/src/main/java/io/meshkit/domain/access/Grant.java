@@ -1,6 +1,6 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.HeldRight;

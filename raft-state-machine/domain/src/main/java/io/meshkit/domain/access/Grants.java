@@ -267,9 +267,7 @@ public final class Grants implements Authority {
             }
         }
         ErrorDetail error = checkAccess(rule, timeMs);
-        return error != null
-                ? error
-                : AccessErrors.recordNotCovered(caller, rule);
+        return error != null ? error : AccessErrors.recordNotCovered(caller, rule);
     }
 
     /** Returns true if the request's own filter limits the response to records that the caller's bindings cover. */

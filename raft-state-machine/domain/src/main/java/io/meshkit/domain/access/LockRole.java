@@ -41,9 +41,7 @@ final class LockRole {
     }
 
     static void check(Binding binding, Check check) {
-        check.that(
-                        !lacksLocks(binding), AccessErrors::lockRoleWithoutLocks)
-                .that(
-                        isBoundBy(binding) || binding.getLocksCount() == 0, AccessErrors::locksWithoutLockRole);
+        check.that(!lacksLocks(binding), AccessErrors::lockRoleWithoutLocks)
+                .that(isBoundBy(binding) || binding.getLocksCount() == 0, AccessErrors::locksWithoutLockRole);
     }
 }

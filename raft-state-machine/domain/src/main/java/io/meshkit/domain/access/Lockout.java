@@ -17,7 +17,6 @@ final class Lockout {
     /** Admin access must last at least this long after a change, so that an operator has time to renew it. */
     static final long MIN_REMAINING_ADMIN_ACCESS_MS = 7L * 24 * 3_600 * 1_000;
 
-
     private Lockout() {}
 
     /**
@@ -41,8 +40,7 @@ final class Lockout {
     static @Nullable ErrorDetail checkRoleChange(CommandContext context, Role before, Role after) {
         return AdminAccess.grantsFullAdmin(before.getPermissionsList())
                         && !AdminAccess.grantsFullAdmin(after.getPermissionsList())
-                ? checkAdminRemains(
-                        context, ProposedChange.demotingRole(before.getName()), "role " + before.getName())
+                ? checkAdminRemains(context, ProposedChange.demotingRole(before.getName()), "role " + before.getName())
                 : null;
     }
 

@@ -1,10 +1,10 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.Binding;

@@ -319,7 +319,11 @@ final class ReferenceAuthorizer {
     private void recordFirstError(String field, String recordsDescription, List<RpcRule> rules) {
         firstError = Objects.requireNonNullElseGet(
                 firstError,
-                () -> AccessErrors.referenceForbidden(field, recordsDescription, grants.caller(), withRequestRule(rules).map(RpcRule::rpcName).toList()));
+                () -> AccessErrors.referenceForbidden(
+                        field,
+                        recordsDescription,
+                        grants.caller(),
+                        withRequestRule(rules).map(RpcRule::rpcName).toList()));
     }
 
     private static RpcRule readRule(String rpcName) {

@@ -50,8 +50,6 @@ public final class RoleHandlers {
 
     private static Decision<Role> delete(CommandContext context, DeleteRoleRequest request, Role current) {
         int bindingCount = IndexScans.count(context.view(), BindingKind.byRolePrefix(current.getName()));
-        return bindingCount == 0
-                ? Decision.remove()
-                : Decision.refuse(AccessErrors.roleInUse(current, bindingCount));
+        return bindingCount == 0 ? Decision.remove() : Decision.refuse(AccessErrors.roleInUse(current, bindingCount));
     }
 }

@@ -12,23 +12,21 @@ final class AuditErrors {
 
     static ErrorDetail entryCompacted(long revision, long oldestRevision, StateRow state) {
         return RegistryException.detail(
-                ErrorCode.COMPACTED,
-                "audit entry " + revision + " has been compacted",
-                "The oldest available entry is " + oldestRevision + ".").setCurrentRevision(state.getRevision()).setLowWatermarkRevision(oldestRevision).build();
+                        ErrorCode.COMPACTED,
+                        "audit entry " + revision + " has been compacted",
+                        "The oldest available entry is " + oldestRevision + ".")
+                .setCurrentRevision(state.getRevision())
+                .setLowWatermarkRevision(oldestRevision)
+                .build();
     }
 
     static ErrorDetail nameWithoutKind() {
-        return Errors.invalid(
-                "name",
-                "filtering by name requires a record kind",
-                "Specify the kind too.");
+        return Errors.invalid("name", "filtering by name requires a record kind", "Specify the kind too.");
     }
 
     static ErrorDetail reversedTimes() {
         return Errors.invalid(
-                "until",
-                "the end of the time range is before its start",
-                "Set until to a time at or after since.");
+                "until", "the end of the time range is before its start", "Set until to a time at or after since.");
     }
 
     static ErrorDetail invalidTime(String field) {

@@ -149,9 +149,9 @@ public final class AuditQueries {
         long to = request.getToRevision();
         AuditTimes.check(request, check);
         check.that(
-                        request.getKind().isEmpty() || KINDS.contains(request.getKind()), () -> Errors.unknownValue("kind", "kind", request.getKind(), KINDS))
-                .that(
-                        request.getName().isEmpty() || !request.getKind().isEmpty(), AuditErrors::nameWithoutKind)
+                        request.getKind().isEmpty() || KINDS.contains(request.getKind()),
+                        () -> Errors.unknownValue("kind", "kind", request.getKind(), KINDS))
+                .that(request.getName().isEmpty() || !request.getKind().isEmpty(), AuditErrors::nameWithoutKind)
                 .that(from >= 0, () -> Errors.negative("fromRevision", from))
                 .that(to >= 0, () -> Errors.negative("toRevision", to))
                 .that(to == 0 || from <= to, () -> Errors.reversedRevisions("toRevision", from, to))

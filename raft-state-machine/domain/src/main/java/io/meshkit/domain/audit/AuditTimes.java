@@ -31,7 +31,8 @@ final class AuditTimes {
         checkTimestamp("since", request.getSince(), check);
         checkTimestamp("until", request.getUntil(), check);
         check.that(
-                !request.hasSince() || !request.hasUntil() || compare(request.getSince(), request.getUntil()) <= 0, AuditErrors::reversedTimes);
+                !request.hasSince() || !request.hasUntil() || compare(request.getSince(), request.getUntil()) <= 0,
+                AuditErrors::reversedTimes);
     }
 
     private static void checkTimestamp(String field, Timestamp time, Check check) {
@@ -62,8 +63,8 @@ final class AuditTimes {
             long middle = low + (high - low) / 2;
             AuditEntry entry = Journal.get(view, retainedRevisions.revisionAt(middle));
             if (entry == null) {
-                throw new StorageException(
-                        "the store is inconsistent: the audit history has no entry for revision " + retainedRevisions.revisionAt(middle));
+                throw new StorageException("the store is inconsistent: the audit history has no entry for revision "
+                        + retainedRevisions.revisionAt(middle));
             }
             if (compare(LogTime.effectiveTime(state, entry), time) < 0) {
                 low = middle + 1;

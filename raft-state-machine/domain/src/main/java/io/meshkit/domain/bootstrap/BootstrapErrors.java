@@ -21,7 +21,9 @@ final class BootstrapErrors {
     static ErrorDetail invalidExpectedKeyHash(ExpectedAttestation expected) {
         return Errors.invalid(
                 "expected.publicKeySha256",
-                "the hash of the expected public key has " + expected.getPublicKeySha256().size() + " bytes, but must have " + IssueJoinTokenHandler.SHA256_BYTES,
+                "the hash of the expected public key has "
+                        + expected.getPublicKeySha256().size() + " bytes, but must have "
+                        + IssueJoinTokenHandler.SHA256_BYTES,
                 "Specify the SHA-256 hash of the key's DER-encoded SubjectPublicKeyInfo.");
     }
 
@@ -35,24 +37,23 @@ final class BootstrapErrors {
 
     static ErrorDetail batchRevoked(String batchId) {
         return Errors.ofField(
-                ErrorCode.PRECONDITION_FAILED,
-                "batchId",
-                "batch " + batchId + " was revoked",
-                "Use a new batch id.");
+                ErrorCode.PRECONDITION_FAILED, "batchId", "batch " + batchId + " was revoked", "Use a new batch id.");
     }
 
     static ErrorDetail joinTokenRequired(String principal) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
                 principal + " did not authenticate with a join token",
-                "Send the header 'authorization: Bearer JOIN_TOKEN'. To create a token, run:" + " omnirelay mesh bootstrap issue-token");
+                "Send the header 'authorization: Bearer JOIN_TOKEN'. To create a token, run:"
+                        + " omnirelay mesh bootstrap issue-token");
     }
 
     static ErrorDetail tokenIsForMember(JoinToken token) {
         return Errors.ofField(
                 ErrorCode.FORBIDDEN,
                 "spiffeId",
-                "join token " + token.getId() + " is for the quorum member " + token.getMember().getNode() + ", not for a workload",
+                "join token " + token.getId() + " is for the quorum member "
+                        + token.getMember().getNode() + ", not for a workload",
                 "On that member's host, run: omnirelay quorum join");
     }
 
@@ -60,15 +61,16 @@ final class BootstrapErrors {
         return Errors.ofField(
                 ErrorCode.FORBIDDEN,
                 "spiffeId",
-                "join token " + token.getId() + " is for " + token.getSpiffeId() + ", not for " + Check.quote(request.getSpiffeId()),
-                SpiffeIds.isPattern(token.getSpiffeId()) ? "Specify a SPIFFE id with one path segment in place of the *." : "Omit the SPIFFE id, or specify the one that the token is for.");
+                "join token " + token.getId() + " is for " + token.getSpiffeId() + ", not for "
+                        + Check.quote(request.getSpiffeId()),
+                SpiffeIds.isPattern(token.getSpiffeId())
+                        ? "Specify a SPIFFE id with one path segment in place of the *."
+                        : "Omit the SPIFFE id, or specify the one that the token is for.");
     }
 
     static ErrorDetail invalidToken(String tokenId, String reason) {
         return Errors.of(
-                ErrorCode.UNAUTHENTICATED,
-                "join token " + tokenId + " " + reason,
-                "Request a new join token.");
+                ErrorCode.UNAUTHENTICATED, "join token " + tokenId + " " + reason, "Request a new join token.");
     }
 
     static ErrorDetail keyMismatch() {
@@ -92,7 +94,12 @@ final class BootstrapErrors {
                 ErrorCode.ALREADY_EXISTS,
                 "spiffeId",
                 spiffeId + " already has a valid certificate",
-                token.hasMember() ? "If no other host runs that member, revoke the certificate first:" + " omnirelay mesh bootstrap revoke-certificate --spiffe-id node/" + token.getMember().getNode() : "Choose another SPIFFE id. To reuse this one, revoke its certificates," + " or request a join token for exactly this id.");
+                token.hasMember()
+                        ? "If no other host runs that member, revoke the certificate first:"
+                                + " omnirelay mesh bootstrap revoke-certificate --spiffe-id node/"
+                                + token.getMember().getNode()
+                        : "Choose another SPIFFE id. To reuse this one, revoke its certificates,"
+                                + " or request a join token for exactly this id.");
     }
 
     // Issuing policies
@@ -108,7 +115,8 @@ final class BootstrapErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 field,
-                field + " is " + requested + ", but the issuing policies allow at most " + allowed + " for " + description,
+                field + " is " + requested + ", but the issuing policies allow at most " + allowed + " for "
+                        + description,
                 "Specify a lower value, or omit it.");
     }
 
@@ -174,7 +182,8 @@ final class BootstrapErrors {
     static ErrorDetail renewalOfRevokedBatch(WorkloadCertificate certificate) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
-                "certificate " + certificate.getSerial() + " cannot be renewed, because its join token batch " + certificate.getBatchId() + " was revoked",
+                "certificate " + certificate.getSerial() + " cannot be renewed, because its join token batch "
+                        + certificate.getBatchId() + " was revoked",
                 "Request a join token from another batch.");
     }
 
@@ -224,7 +233,9 @@ final class BootstrapErrors {
         return Errors.invalid(
                 field,
                 "invalid SPIFFE id " + Check.quote(pattern),
-                "Use spiffe://TRUST-DOMAIN/PATH with at most " + DomainLimits.SPIFFE_ID_MAX + " characters. Path segments may contain letters, digits, dots, underscores and hyphens." + " A final /* matches any one segment.");
+                "Use spiffe://TRUST-DOMAIN/PATH with at most " + DomainLimits.SPIFFE_ID_MAX
+                        + " characters. Path segments may contain letters, digits, dots, underscores and hyphens."
+                        + " A final /* matches any one segment.");
     }
 
     // Identities of quorum members
@@ -247,7 +258,8 @@ final class BootstrapErrors {
         return Errors.invalid(
                 "firstCertificate.expiresAt",
                 "the lifetime of an initial member's certificate is " + lifetimeMs + " ms, which is out of range",
-                "Use a certificate that is valid for " + DomainLimits.CERTIFICATE_LIFETIME_MS_MIN + " to " + DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX + " ms.");
+                "Use a certificate that is valid for " + DomainLimits.CERTIFICATE_LIFETIME_MS_MIN + " to "
+                        + DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX + " ms.");
     }
 
     static ErrorDetail invalidHost(String field, String host) {

@@ -37,10 +37,10 @@ final class Certificates {
 
     /** Validates the serial number and key hash, which the node that received the request fills in. */
     static void checkGeneratedFields(String serial, ByteString publicKeySha256, Check check) {
-        check.that(
-                        isSerial(serial), () -> BootstrapErrors.invalidSerial("serial", serial))
+        check.that(isSerial(serial), () -> BootstrapErrors.invalidSerial("serial", serial))
                 .that(
-                        publicKeySha256.size() == SHA256_BYTES, () -> Errors.invalidGeneratedHash("publicKeySha256", publicKeySha256));
+                        publicKeySha256.size() == SHA256_BYTES,
+                        () -> Errors.invalidGeneratedHash("publicKeySha256", publicKeySha256));
     }
 
     /** Returns an error if the serial number is taken or a certificate limit is reached, otherwise null. */
@@ -57,9 +57,7 @@ final class Certificates {
             return BootstrapErrors.tooManyCertificatesForIdentity(spiffeId, maxValidPerIdentity);
         }
         long countMax = CERTIFICATE.countMax(context.limits());
-        return context.count(CERTIFICATE) < countMax
-                ? null
-                : BootstrapErrors.tooManyCertificates(countMax);
+        return context.count(CERTIFICATE) < countMax ? null : BootstrapErrors.tooManyCertificates(countMax);
     }
 
     /** Stores a certificate that has passed {@link #checkIssuable}, removes some expired ones, and returns the response. */

@@ -71,7 +71,9 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
                 .optionalId("environment", request.getEnvironment())
                 .labels("labels", request.getLabelsMap())
                 .that(
-                        request.getUsesMax() >= 0 && request.getUsesMax() <= DomainLimits.JOIN_TOKEN_USES_MAX, () -> Errors.outOfRangeOrUnset("usesMax", request.getUsesMax(), DomainLimits.JOIN_TOKEN_USES_MAX))
+                        request.getUsesMax() >= 0 && request.getUsesMax() <= DomainLimits.JOIN_TOKEN_USES_MAX,
+                        () -> Errors.outOfRangeOrUnset(
+                                "usesMax", request.getUsesMax(), DomainLimits.JOIN_TOKEN_USES_MAX))
                 .optionalId("batchId", request.getBatchId())
                 .text("description", request.getDescription())
                 .id("tokenId", request.getTokenId())
@@ -96,7 +98,8 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
                 .atMost(DomainLimits.ATTESTED_FACTS_MAX, expected.getFactsCount(), "expected.facts", "entries")
                 .that(
                         expected.getPublicKeySha256().isEmpty()
-                                || expected.getPublicKeySha256().size() == SHA256_BYTES, () -> BootstrapErrors.invalidExpectedKeyHash(expected));
+                                || expected.getPublicKeySha256().size() == SHA256_BYTES,
+                        () -> BootstrapErrors.invalidExpectedKeyHash(expected));
     }
 
     private static @Nullable ErrorDetail checkLimits(IssuingLimits limits, IssueJoinTokenRequest request) {

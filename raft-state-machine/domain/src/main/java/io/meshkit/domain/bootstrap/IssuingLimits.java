@@ -65,9 +65,7 @@ final class IssuingLimits {
     /** Returns an error if policies exist but none matches, otherwise null. */
     @Nullable
     ErrorDetail checkPolicyMatches() {
-        return unrestricted || !matchingPolicies.isEmpty()
-                ? null
-                : BootstrapErrors.noIssuingPolicy(description);
+        return unrestricted || !matchingPolicies.isEmpty() ? null : BootstrapErrors.noIssuingPolicy(description);
     }
 
     /** Returns the longest certificate lifetime that the policies allow, at most {@code limitMs}. */

@@ -51,7 +51,11 @@ public final class IssuingPolicyHandlers {
                         i -> SpiffeIds.checkPolicyPattern(
                                 "issuingPolicy.spiffeIds[" + i + "]", policy.getSpiffeIds(i), check))
                 .that(
-                        policy.getTokenUsesMax() >= 0 && policy.getTokenUsesMax() <= DomainLimits.JOIN_TOKEN_USES_MAX, () -> Errors.outOfRangeOrUnset("issuingPolicy.tokenUsesMax", policy.getTokenUsesMax(), DomainLimits.JOIN_TOKEN_USES_MAX))
+                        policy.getTokenUsesMax() >= 0 && policy.getTokenUsesMax() <= DomainLimits.JOIN_TOKEN_USES_MAX,
+                        () -> Errors.outOfRangeOrUnset(
+                                "issuingPolicy.tokenUsesMax",
+                                policy.getTokenUsesMax(),
+                                DomainLimits.JOIN_TOKEN_USES_MAX))
                 .text("issuingPolicy.description", policy.getDescription());
         if (policy.hasTokenTtlMax()) {
             check.duration(

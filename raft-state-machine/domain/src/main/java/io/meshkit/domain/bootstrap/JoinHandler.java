@@ -61,7 +61,8 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
         JoinToken token = JOIN_TOKEN.get(context.view(), JOIN_TOKEN.ref(tokenId));
         if (token == null) {
             // A token's record is deleted a day after it expires.
-            return new Reply.Rejected(BootstrapErrors.invalidToken(tokenId, "does not exist; tokens are deleted a day after they expire"));
+            return new Reply.Rejected(BootstrapErrors.invalidToken(
+                    tokenId, "does not exist; tokens are deleted a day after they expire"));
         }
         String invalidReason = invalidReason(token, context.timeMs());
         if (invalidReason != null) {

@@ -43,8 +43,7 @@ final class MemberIdentities {
     /** Checks a request for a member's join token. */
     static void check(IssueJoinTokenRequest request, Check check) {
         check(request.getMember(), request.getSpiffeId(), request.getRole(), check);
-        check.that(
-                request.getUsesMax() <= 1, () -> BootstrapErrors.reusableMemberToken(request));
+        check.that(request.getUsesMax() <= 1, () -> BootstrapErrors.reusableMemberToken(request));
     }
 
     /** Validates the description of a founding member's initial certificate in a renewal request. */
@@ -52,13 +51,16 @@ final class MemberIdentities {
         check(certificate.getMember(), certificate.getSpiffeId(), certificate.getRole(), check);
         long lifetimeMs = Times.unixMs(certificate.getExpiresAt()) - Times.unixMs(certificate.getIssuedAt());
         check.that(
-                        Certificates.isSerial(certificate.getSerial()), () -> BootstrapErrors.invalidSerial("firstCertificate.serial", certificate.getSerial()))
+                        Certificates.isSerial(certificate.getSerial()),
+                        () -> BootstrapErrors.invalidSerial("firstCertificate.serial", certificate.getSerial()))
                 .that(
                         certificate.getTokenId().isEmpty()
-                                && certificate.getBatchId().isEmpty(), BootstrapErrors::initialCertificateWithToken)
+                                && certificate.getBatchId().isEmpty(),
+                        BootstrapErrors::initialCertificateWithToken)
                 .that(
                         lifetimeMs >= DomainLimits.CERTIFICATE_LIFETIME_MS_MIN
-                                && lifetimeMs <= DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX, () -> BootstrapErrors.invalidInitialLifetime(lifetimeMs));
+                                && lifetimeMs <= DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX,
+                        () -> BootstrapErrors.invalidInitialLifetime(lifetimeMs));
     }
 
     /**
@@ -71,22 +73,22 @@ final class MemberIdentities {
             String host = hosts.get(i);
             String field = "addedHosts[" + i + "]";
             check.that(
-                    isHost(host.startsWith("*.") ? host.substring(2) : host), () -> BootstrapErrors.invalidHost(field, host));
+                    isHost(host.startsWith("*.") ? host.substring(2) : host),
+                    () -> BootstrapErrors.invalidHost(field, host));
         }
     }
 
     private static void check(MemberIdentity member, String spiffeId, String role, Check check) {
-        check.that(
-                        NODE_ID.matcher(member.getNode()).matches(), () -> BootstrapErrors.invalidNodeId(member))
+        check.that(NODE_ID.matcher(member.getNode()).matches(), () -> BootstrapErrors.invalidNodeId(member))
                 .that(
-                        SpiffeIds.isId(spiffeId) && member.getNode().equals(SpiffeIds.memberNodeId(spiffeId)), () -> BootstrapErrors.memberSpiffeIdMismatch(spiffeId, member))
-                .that(
-                        role.isEmpty() || role.equals(ROLE), () -> BootstrapErrors.memberWithRole(role))
-                .that(
-                        member.getHostsCount() > 0, BootstrapErrors::memberWithoutHosts)
+                        SpiffeIds.isId(spiffeId) && member.getNode().equals(SpiffeIds.memberNodeId(spiffeId)),
+                        () -> BootstrapErrors.memberSpiffeIdMismatch(spiffeId, member))
+                .that(role.isEmpty() || role.equals(ROLE), () -> BootstrapErrors.memberWithRole(role))
+                .that(member.getHostsCount() > 0, BootstrapErrors::memberWithoutHosts)
                 .atMost(DomainLimits.MEMBER_HOSTS_MAX, member.getHostsCount(), "member.hosts", "entries")
                 .that(
-                        new TreeSet<>(member.getHostsList()).size() == member.getHostsCount(), () -> BootstrapErrors.duplicateHost(member));
+                        new TreeSet<>(member.getHostsList()).size() == member.getHostsCount(),
+                        () -> BootstrapErrors.duplicateHost(member));
         for (int i = 0; i < member.getHostsCount() && check.isClean(); i++) {
             String host = member.getHosts(i);
             String field = "member.hosts[" + i + "]";
@@ -130,8 +132,7 @@ final class MemberIdentities {
         String nodeId = member.getNode();
         return switch (memberState(context, nodeId)) {
             case STATE_UNSPECIFIED, JOINING -> null;
-            case MEMBER ->
-                BootstrapErrors.alreadyMember(nodeId);
+            case MEMBER -> BootstrapErrors.alreadyMember(nodeId);
             case LEAVING, REMOVED -> BootstrapErrors.memberRemoved(nodeId);
             // The member record has a state that only a newer server version knows.
             case UNRECOGNIZED -> throw new IllegalStateException("the member's state is unknown to this version");
@@ -141,7 +142,9 @@ final class MemberIdentities {
     /** Returns an error if the member is leaving or was removed, otherwise null. */
     static @Nullable ErrorDetail checkNotRemoved(CommandContext context, MemberIdentity member) {
         State state = memberState(context, member.getNode());
-        return state == State.LEAVING || state == State.REMOVED ? BootstrapErrors.memberRemoved(member.getNode()) : null;
+        return state == State.LEAVING || state == State.REMOVED
+                ? BootstrapErrors.memberRemoved(member.getNode())
+                : null;
     }
 
     private static State memberState(CommandContext context, String nodeId) {

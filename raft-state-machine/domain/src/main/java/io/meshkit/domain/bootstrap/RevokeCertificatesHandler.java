@@ -65,7 +65,8 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
             case SERIAL -> REVOCATION.refForSerial(request.getSerial());
             case SPIFFE_ID -> REVOCATION.refForSpiffeId(request.getSpiffeId());
             case BATCH_ID -> REVOCATION.refForBatch(request.getBatchId());
-            case WHICH_NOT_SET -> throw new IllegalStateException("the request selects no certificates, but passed validation");
+            case WHICH_NOT_SET ->
+                throw new IllegalStateException("the request selects no certificates, but passed validation");
         };
     }
 
@@ -73,13 +74,14 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
         switch (request.getWhichCase()) {
             case SERIAL ->
                 check.that(
-                        Certificates.isSerial(request.getSerial()), () -> BootstrapErrors.invalidSerial("serial", request.getSerial()));
+                        Certificates.isSerial(request.getSerial()),
+                        () -> BootstrapErrors.invalidSerial("serial", request.getSerial()));
             case SPIFFE_ID ->
                 check.that(
-                        SpiffeIds.isId(request.getSpiffeId()), () -> BootstrapErrors.invalidSpiffeId(request.getSpiffeId()));
+                        SpiffeIds.isId(request.getSpiffeId()),
+                        () -> BootstrapErrors.invalidSpiffeId(request.getSpiffeId()));
             case BATCH_ID -> check.id("batchId", request.getBatchId());
-            case WHICH_NOT_SET ->
-                check.fail(BootstrapErrors.nothingToRevoke());
+            case WHICH_NOT_SET -> check.fail(BootstrapErrors.nothingToRevoke());
         }
     }
 
@@ -89,7 +91,8 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
             case SERIAL -> revokeSerial(context, request.getSerial(), existingRevocation);
             case SPIFFE_ID -> revokeIdentity(context, request.getSpiffeId(), existingRevocation);
             case BATCH_ID -> revokeBatch(context, request.getBatchId(), existingRevocation);
-            case WHICH_NOT_SET -> throw new IllegalStateException("the request selects no certificates, but passed validation");
+            case WHICH_NOT_SET ->
+                throw new IllegalStateException("the request selects no certificates, but passed validation");
         };
     }
 

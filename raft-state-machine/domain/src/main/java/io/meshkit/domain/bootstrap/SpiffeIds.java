@@ -27,15 +27,15 @@ public final class SpiffeIds {
     /** Checks the id or pattern of a workload's join token. */
     static void checkTokenPattern(String field, String pattern, Check check) {
         checkSyntax(field, pattern, check);
-        check.that(
-                !isInMemberPath(pattern), () -> BootstrapErrors.reservedSpiffeId(field, pattern));
+        check.that(!isInMemberPath(pattern), () -> BootstrapErrors.reservedSpiffeId(field, pattern));
     }
 
     private static void checkSyntax(String field, String pattern, Check check) {
         String fixedPrefix =
                 isPattern(pattern) ? pattern.substring(0, pattern.length() - ANY_SEGMENT.length()) : pattern;
         check.that(
-                isId(fixedPrefix) && pattern.length() <= DomainLimits.SPIFFE_ID_MAX, () -> BootstrapErrors.invalidSpiffePattern(field, pattern));
+                isId(fixedPrefix) && pattern.length() <= DomainLimits.SPIFFE_ID_MAX,
+                () -> BootstrapErrors.invalidSpiffePattern(field, pattern));
     }
 
     /**

@@ -107,8 +107,7 @@ public final class Budget implements MeteredView.Meter {
     @Override
     public void chargeDocument(byte[] row) {
         valueCount += EncodedDocuments.countValues(row);
-        enforceLimit(
-                valueCount, VALUES_MAX, "the config documents that the mutation reads exceed", "values");
+        enforceLimit(valueCount, VALUES_MAX, "the config documents that the mutation reads exceed", "values");
     }
 
     /** Charges the encoded size of a change to a record. */

@@ -28,8 +28,7 @@ final class ClusterChecks {
     }
 
     static void checkOwners(Cluster cluster, Check check) {
-        check.that(
-                cluster.getOwnersCount() > 0, ClusterErrors::noOwners);
+        check.that(cluster.getOwnersCount() > 0, ClusterErrors::noOwners);
     }
 
     /** Validates the fields that are set, without requiring any but the id. */
@@ -39,7 +38,9 @@ final class ClusterChecks {
                 .text("cluster.region", cluster.getRegion())
                 .knownOrUnset("cluster.state", cluster.getState())
                 .that(
-                        cluster.getPriority() >= 0 && cluster.getPriority() <= DomainLimits.PRIORITY_MAX, () -> Errors.outOfRange("cluster.priority", cluster.getPriority(), 0, DomainLimits.PRIORITY_MAX))
+                        cluster.getPriority() >= 0 && cluster.getPriority() <= DomainLimits.PRIORITY_MAX,
+                        () -> Errors.outOfRange(
+                                "cluster.priority", cluster.getPriority(), 0, DomainLimits.PRIORITY_MAX))
                 .texts("cluster.owners", cluster.getOwnersList())
                 .ids("cluster.dependencies", cluster.getDependenciesList())
                 .each("cluster.replicationEndpoints", cluster.getReplicationEndpointsCount(), i -> {
@@ -62,7 +63,8 @@ final class ClusterChecks {
                         "cluster.failoverPolicy.unhealthyFor", policy.getUnhealthyFor(), UNHEALTHY_FOR_MS_MIN, DAY_MS);
             }
             check.that(
-                    policy.getTargetsCount() > 0 || !ClusterKind.failsOverAutomatically(cluster), ClusterErrors::noFailoverTarget);
+                    policy.getTargetsCount() > 0 || !ClusterKind.failsOverAutomatically(cluster),
+                    ClusterErrors::noFailoverTarget);
             checkNoSelfReference("cluster.failoverPolicy.targets", policy.getTargetsList(), cluster, check);
         }
     }
@@ -72,7 +74,6 @@ final class ClusterChecks {
     }
 
     private static void checkNoSelfReference(String field, List<String> ids, Cluster cluster, Check check) {
-        check.that(
-                !ids.contains(cluster.getId()), () -> ClusterErrors.selfReference(field, cluster));
+        check.that(!ids.contains(cluster.getId()), () -> ClusterErrors.selfReference(field, cluster));
     }
 }

@@ -17,10 +17,7 @@ final class ClusterErrors {
     // Invalid fields
 
     static ErrorDetail noOwners() {
-        return Errors.invalid(
-                "cluster.owners",
-                "the cluster has no owners",
-                "Specify at least one owner.");
+        return Errors.invalid("cluster.owners", "the cluster has no owners", "Specify at least one owner.");
     }
 
     static ErrorDetail noFailoverTarget() {
@@ -48,16 +45,11 @@ final class ClusterErrors {
 
     static ErrorDetail alreadyExists(Cluster current) {
         return Errors.alreadyExists(
-                "cluster",
-                current.getId(),
-                current.getMeta().getModRevision(),
-                "Update it instead.");
+                "cluster", current.getId(), current.getMeta().getModRevision(), "Update it instead.");
     }
 
     static ErrorDetail stillActive(String id) {
-        return Errors.precondition(
-                "cluster " + id + " is ACTIVE and cannot be deleted",
-                "Demote or drain it first.");
+        return Errors.precondition("cluster " + id + " is ACTIVE and cannot be deleted", "Demote or drain it first.");
     }
 
     static ErrorDetail hasPeers(String id, int peerCount) {
@@ -76,7 +68,8 @@ final class ClusterErrors {
         return Errors.ofField(
                 ErrorCode.FORBIDDEN,
                 "cluster.failoverPolicy",
-                "automatic failover requires the right to call " + Requests.rpcName(operation) + " on cluster " + cluster.getId() + ", which " + principal + " lacks",
+                "automatic failover requires the right to call " + Requests.rpcName(operation) + " on cluster "
+                        + cluster.getId() + ", which " + principal + " lacks",
                 "Have an administrator grant the permission, or set the failover policy.");
     }
 
@@ -96,15 +89,17 @@ final class ClusterErrors {
 
     // Changes of state
 
-    static ErrorDetail illegalTransition(Cluster cluster, ClusterState to, ClusterTransitions.Rpc rpc, String allowedTransitions) {
+    static ErrorDetail illegalTransition(
+            Cluster cluster, ClusterState to, ClusterTransitions.Rpc rpc, String allowedTransitions) {
         return Errors.precondition(
-                "cluster " + cluster.getId() + " cannot go from " + ClusterTransitions.displayName(cluster.getState()) + " to " + ClusterTransitions.displayName(to) + " by " + rpc.name().toLowerCase(Locale.ROOT),
+                "cluster " + cluster.getId() + " cannot go from " + ClusterTransitions.displayName(cluster.getState())
+                        + " to " + ClusterTransitions.displayName(to) + " by "
+                        + rpc.name().toLowerCase(Locale.ROOT),
                 "From its current state, it can go to: " + allowedTransitions + ".");
     }
 
     static ErrorDetail lastActive(Cluster cluster) {
         return Errors.precondition(
-                "cluster " + cluster.getId() + " is the last ACTIVE one",
-                "Promote another cluster first.");
+                "cluster " + cluster.getId() + " is the last ACTIVE one", "Promote another cluster first.");
     }
 }

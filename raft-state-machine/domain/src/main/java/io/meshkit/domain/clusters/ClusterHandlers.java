@@ -97,8 +97,7 @@ public final class ClusterHandlers {
         ClusterState state = request.getCluster().getState();
         ClusterChecks.checkComplete(request.getCluster(), check);
         check.requireTicket(request.getOptions())
-                .that(
-                        ClusterTransitions.allowsCreation(state), () -> ClusterErrors.invalidInitialState(state));
+                .that(ClusterTransitions.allowsCreation(state), () -> ClusterErrors.invalidInitialState(state));
     }
 
     private static Decision<Cluster> create(
@@ -304,9 +303,7 @@ public final class ClusterHandlers {
         if (context.authority().checkAccess(operation, CLUSTER.refOf(cluster), cluster, context.timeMs()) != null) {
             return ClusterErrors.automaticFailoverForbidden(operation, cluster, context.principal());
         }
-        return topology.region(cluster.getId()).isEmpty()
-                ? null
-                : ClusterErrors.automaticRegionFailover(cluster);
+        return topology.region(cluster.getId()).isEmpty() ? null : ClusterErrors.automaticRegionFailover(cluster);
     }
 
     /** Explains why the cluster of a region takes no part in automatic failover. */

@@ -62,7 +62,8 @@ public final class ClusterQueries {
                         view,
                         request,
                         request.getPage(),
-                        ListClustersResponse.newBuilder().setFailoverEpoch(StateRows.read(view).getFailoverEpoch()),
+                        ListClustersResponse.newBuilder()
+                                .setFailoverEpoch(StateRows.read(view).getFailoverEpoch()),
                         check);
     }
 

@@ -42,8 +42,7 @@ final class ConfigChecks {
     }
 
     static void checkText(ConfigText text, Check check) {
-        check.that(
-                text.getFormat() != ConfigFormat.UNRECOGNIZED, ConfigErrors::unknownFormat);
+        check.that(text.getFormat() != ConfigFormat.UNRECOGNIZED, ConfigErrors::unknownFormat);
         checkSize("text.content", text.getContentBytes().size(), "bytes", check);
     }
 

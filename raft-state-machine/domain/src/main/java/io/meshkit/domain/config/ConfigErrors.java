@@ -17,22 +17,22 @@ final class ConfigErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 field,
-                "the structured document takes " + document.getSerializedSize() + " bytes when encoded, but at most " + DomainLimits.CONFIG_ENCODED_BYTES_MAX + " are allowed",
+                "the structured document takes " + document.getSerializedSize() + " bytes when encoded, but at most "
+                        + DomainLimits.CONFIG_ENCODED_BYTES_MAX + " are allowed",
                 "Store it as a text document, or split it into several documents.");
     }
 
     static ErrorDetail unknownFormat() {
         return Errors.invalid(
-                "text.format",
-                "the format of the text document is unknown",
-                "Use TEXT, YAML, JSON or PROPERTIES.");
+                "text.format", "the format of the text document is unknown", "Use TEXT, YAML, JSON or PROPERTIES.");
     }
 
     static ErrorDetail tooLarge(String field, long bytes, String unit) {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 field,
-                "the document has " + bytes + " " + unit + ", but at most " + DomainLimits.CONFIG_BYTES_MAX + " (" + (DomainLimits.CONFIG_BYTES_MAX >> 10) + " KiB) are allowed",
+                "the document has " + bytes + " " + unit + ", but at most " + DomainLimits.CONFIG_BYTES_MAX + " ("
+                        + (DomainLimits.CONFIG_BYTES_MAX >> 10) + " KiB) are allowed",
                 "Split it into several documents.");
     }
 
@@ -45,9 +45,7 @@ final class ConfigErrors {
 
     static ErrorDetail valueNotSet(String field) {
         return Errors.invalid(
-                field,
-                field + " contains an entry that has no value",
-                "Set a value, or use an explicit null.");
+                field, field + " contains an entry that has no value", "Set a value, or use an explicit null.");
     }
 
     static ErrorDetail tooDeep(String field) {
@@ -61,10 +59,7 @@ final class ConfigErrors {
     // Requests
 
     static ErrorDetail patchMissing() {
-        return Errors.invalid(
-                "patch",
-                "the patch is missing",
-                "Send a JSON object.");
+        return Errors.invalid("patch", "the patch is missing", "Send a JSON object.");
     }
 
     static ErrorDetail documentOrTextRequired() {

@@ -55,17 +55,18 @@ public final class ConfigHandlers {
     private static void checkPatch(PatchConfigRequest request, Check check) {
         check.optionalId("name", request.getName())
                 .that(
-                        request.hasPatch() || request.getSetLabelsCount() + request.getRemoveLabelsCount() > 0, ConfigErrors::patchMissing);
+                        request.hasPatch() || request.getSetLabelsCount() + request.getRemoveLabelsCount() > 0,
+                        ConfigErrors::patchMissing);
         Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
         ConfigChecks.checkDocument("patch", request.getPatch(), check);
     }
 
     private static void checkPut(PutConfigRequest request, Check check) {
         check.id("name", request.getName())
+                .that(request.hasDocument() != request.hasText(), ConfigErrors::documentOrTextRequired)
                 .that(
-                        request.hasDocument() != request.hasText(), ConfigErrors::documentOrTextRequired)
-                .that(
-                        !request.hasText() || !CONFIG.isSystemRecord(request.getName()), () -> ConfigErrors.systemDocumentAsText(request.getName()));
+                        !request.hasText() || !CONFIG.isSystemRecord(request.getName()),
+                        () -> ConfigErrors.systemDocumentAsText(request.getName()));
         Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
         ConfigChecks.checkDocument("document", request.getDocument(), check);
         ConfigChecks.checkText(request.getText(), check);

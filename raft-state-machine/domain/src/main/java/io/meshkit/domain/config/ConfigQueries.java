@@ -62,9 +62,7 @@ public final class ConfigQueries {
 
     private static QueryResult getVersion(StoreView view, GetConfigVersionRequest request, Check check) {
         long revision = request.getRevision();
-        check.id("name", request.getName())
-                .that(
-                        revision > 0, () -> Errors.notPositive("revision", revision));
+        check.id("name", request.getName()).that(revision > 0, () -> Errors.notPositive("revision", revision));
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }

@@ -64,8 +64,10 @@ public final class ExperimentHandlers {
     public static void checkStart(StartExperimentRequest request, Check check) {
         ExperimentPlans.check(
                 request.getPlan(),
-                (field, problem) ->
-                        check.fail(Errors.invalid("plan." + field, problem, "For the valid settings, run: omnirelay mesh experiments start --help")));
+                (field, problem) -> check.fail(Errors.invalid(
+                        "plan." + field,
+                        problem,
+                        "For the valid settings, run: omnirelay mesh experiments start --help")));
         check.requireReason(request.getOptions());
     }
 

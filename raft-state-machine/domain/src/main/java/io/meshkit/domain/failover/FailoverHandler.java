@@ -38,7 +38,8 @@ public final class FailoverHandler {
                 || source.getMeta().getModRevision() != request.getModRevision()
                 || !isAllowed(context, source, target)) {
             return Errors.precondition(
-                    "the automatic failover from " + request.getId() + " to " + request.getTargetId() + " was skipped, because its conditions no longer hold",
+                    "the automatic failover from " + request.getId() + " to " + request.getTargetId()
+                            + " was skipped, because its conditions no longer hold",
                     "No action is needed. The leader will check the cluster again.");
         }
         Cluster.Builder promoted = target.toBuilder().setFailedOverAt(context.time());

@@ -1,7 +1,7 @@
 package io.meshkit.domain.kernel;
-import io.meshkit.domain.rpc.Requests;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.ErrorDetail;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -214,7 +214,8 @@ public final class CommandContext {
     /** Raises the feature level. The audit history records this, except for a new quorum's first level. */
     public void raiseFeatureLevel(int level, String version) {
         if (level <= counters.featureLevel) {
-            throw new IllegalStateException("feature level " + level + " is not above the current " + counters.featureLevel);
+            throw new IllegalStateException(
+                    "feature level " + level + " is not above the current " + counters.featureLevel);
         }
         counters.featureLevel = level;
         // For a new quorum, also record the level at which it began.
@@ -336,7 +337,8 @@ public final class CommandContext {
 
     public void failoverEpoch(long epoch) {
         if (epoch <= counters.failoverEpoch) {
-            throw new IllegalStateException("failover epoch " + epoch + " is not above the current " + counters.failoverEpoch);
+            throw new IllegalStateException(
+                    "failover epoch " + epoch + " is not above the current " + counters.failoverEpoch);
         }
         counters.failoverEpoch = epoch;
     }

@@ -21,9 +21,7 @@ final class CommandErrors {
 
     static ErrorDetail requestIdMissing() {
         return Errors.invalid(
-                "options.requestId",
-                "the request id is missing",
-                "Set options.requestId to a unique value.");
+                "options.requestId", "the request id is missing", "Set options.requestId to a unique value.");
     }
 
     static ErrorDetail requestIdReused(String requestId) {
@@ -39,14 +37,17 @@ final class CommandErrors {
                 ref.kind().name(),
                 ref.name(),
                 meta.getModRevision(),
-                "The request has the condition if_none_match " + ifNoneMatch + ". Omit it to change the existing record.");
+                "The request has the condition if_none_match " + ifNoneMatch
+                        + ". Omit it to change the existing record.");
     }
 
     static ErrorDetail revisionMismatch(RecordRef<?> ref, RecordMeta meta, String difference) {
         return RegistryException.detail(
-                ErrorCode.REVISION_MISMATCH,
-                ref.kind().name() + " " + ref.name() + " has changed: its " + difference,
-                "Read the record again, and retry if the change is still needed.").setCurrentRevision(meta.getModRevision()).build();
+                        ErrorCode.REVISION_MISMATCH,
+                        ref.kind().name() + " " + ref.name() + " has changed: its " + difference,
+                        "Read the record again, and retry if the change is still needed.")
+                .setCurrentRevision(meta.getModRevision())
+                .build();
     }
 
     static ErrorDetail changedTwice(RecordRef<?> ref) {
@@ -84,8 +85,10 @@ final class CommandErrors {
     static ErrorDetail restoreInProgress(RestoreRow restore) {
         return Errors.of(
                 ErrorCode.NO_QUORUM,
-                "the registry is being restored from a backup; " + restore.getRecords() + " records have been restored so far",
-                "Retry later. If the restore was interrupted, 'omnirelay quorum status' shows the" + " command that finishes it.");
+                "the registry is being restored from a backup; " + restore.getRecords()
+                        + " records have been restored so far",
+                "Retry later. If the restore was interrupted, 'omnirelay quorum status' shows the"
+                        + " command that finishes it.");
     }
 
     static ErrorDetail revisionTooHigh(long floor) {
@@ -96,9 +99,13 @@ final class CommandErrors {
 
     static ErrorDetail leasesPaused(long remainingMs) {
         return RegistryException.detail(
-                ErrorCode.NO_QUORUM,
-                "new leases are paused, because a leader or worker from before the registry was restored" + " may hold its lease for another " + Math.ceilDiv(remainingMs, 1_000) + " s",
-                "Retry after that time. If all earlier leaders and workers have stopped, an" + " administrator can restore a new backup with --skip-lease-wait.").setRetryDelay(Times.duration(Math.min(remainingMs, LeasePauses.RETRY_DELAY_MS_MAX))).build();
+                        ErrorCode.NO_QUORUM,
+                        "new leases are paused, because a leader or worker from before the registry was restored"
+                                + " may hold its lease for another " + Math.ceilDiv(remainingMs, 1_000) + " s",
+                        "Retry after that time. If all earlier leaders and workers have stopped, an"
+                                + " administrator can restore a new backup with --skip-lease-wait.")
+                .setRetryDelay(Times.duration(Math.min(remainingMs, LeasePauses.RETRY_DELAY_MS_MAX)))
+                .build();
     }
 
     // Regions
@@ -117,9 +124,11 @@ final class CommandErrors {
 
     static ErrorDetail writesPaused(Failover failover) {
         return RegistryException.detail(
-                ErrorCode.NO_QUORUM,
-                "writes are paused for the failover from " + failover.getFrom() + " to " + failover.getTo(),
-                "Retry shortly. To see the progress, run: omnirelay mesh replication status").setRetryDelay(Times.duration(RegionContext.RETRY_DELAY_MS)).build();
+                        ErrorCode.NO_QUORUM,
+                        "writes are paused for the failover from " + failover.getFrom() + " to " + failover.getTo(),
+                        "Retry shortly. To see the progress, run: omnirelay mesh replication status")
+                .setRetryDelay(Times.duration(RegionContext.RETRY_DELAY_MS))
+                .build();
     }
 
     static ErrorDetail kindNotReplicable(String field, String kind) {
@@ -139,17 +148,24 @@ final class CommandErrors {
     static ErrorDetail regionRecovering(String localRegion) {
         return Errors.of(
                 ErrorCode.NO_QUORUM,
-                "region " + localRegion + " was recovered, and serves no clients until it has copied the primary's records and" + " revocations",
+                "region " + localRegion
+                        + " was recovered, and serves no clients until it has copied the primary's records and"
+                        + " revocations",
                 "Use another region, or retry later. To see the progress, run: omnirelay mesh replication status");
     }
 
     static ErrorDetail notPrimary(String localRegion, Topology topology, ErrorDetail.Primary address) {
         List<String> nodes = address.getNodesList().stream()
-                .map(node -> node.getHost() + ":" + (node.getHttpsPort() > 0 ? node.getHttpsPort() : node.getGrpcPort()))
+                .map(node ->
+                        node.getHost() + ":" + (node.getHttpsPort() > 0 ? node.getHttpsPort() : node.getGrpcPort()))
                 .toList();
         return Errors.precondition(
-                "region " + localRegion + " cannot accept this request: the primary is " + topology.primary() + ", since epoch " + topology.epoch(),
-                "Send the request to " + String.join(" or ", nodes) + ".").toBuilder().setPrimary(address).build();
+                        "region " + localRegion + " cannot accept this request: the primary is " + topology.primary()
+                                + ", since epoch " + topology.epoch(),
+                        "Send the request to " + String.join(" or ", nodes) + ".")
+                .toBuilder()
+                .setPrimary(address)
+                .build();
     }
 
     // Action policies
@@ -181,9 +197,14 @@ final class CommandErrors {
         return switch (kind) {
             case REASON -> "Specify a reason with --reason, options.reason or the header x-meshkit-reason.";
             case APPROVAL ->
-                "Request approval with --request-approval, options.requestApproval or the header" + " x-meshkit-request-approval. Once it is approved, send the same request with" + " --approval, options.approvalId or the header x-meshkit-approval.";
-            case TICKET -> "Specify a change ticket with --ticket, options.changeTicket or the header" + " x-meshkit-change-ticket.";
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("unknown kind of policy requirement");
+                "Request approval with --request-approval, options.requestApproval or the header"
+                        + " x-meshkit-request-approval. Once it is approved, send the same request with"
+                        + " --approval, options.approvalId or the header x-meshkit-approval.";
+            case TICKET ->
+                "Specify a change ticket with --ticket, options.changeTicket or the header"
+                        + " x-meshkit-change-ticket.";
+            case KIND_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalStateException("unknown kind of policy requirement");
         };
     }
 
@@ -192,7 +213,8 @@ final class CommandErrors {
             case REASON -> "options.reason";
             case TICKET -> "options.changeTicket";
             case APPROVAL -> "options.approvalId";
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("unknown kind of policy requirement");
+            case KIND_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalStateException("unknown kind of policy requirement");
         };
     }
 }

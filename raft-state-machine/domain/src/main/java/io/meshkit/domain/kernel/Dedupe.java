@@ -141,7 +141,8 @@ public final class Dedupe {
             StoredRejections.shorten(row);
         }
         // Replaces large records in the response with references to their rows.
-        RecordReferences.shrink(overlay, kinds, request.handler().responsePrototype().getDescriptorForType(), row);
+        RecordReferences.shrink(
+                overlay, kinds, request.handler().responsePrototype().getDescriptorForType(), row);
         // The key is stored twice: in the outcome table and in the expiry table.
         long bytes = 2L * key.length + countedBytes(row.build(), counters.featureLevel) - freeBytes;
         if (bytes > 0 && !request.caller().isSystem()) {
@@ -194,7 +195,8 @@ public final class Dedupe {
      * Returns the stored response for a retry. Its records are omitted if they exceed the command's budget, the limit
      * on the data that one command may read and return.
      */
-    static CommandOutcome replay(StoreView view, KindCatalog kinds, DedupeRow row, CommandHandler<?> handler, Budget budget) {
+    static CommandOutcome replay(
+            StoreView view, KindCatalog kinds, DedupeRow row, CommandHandler<?> handler, Budget budget) {
         // A row that an older release wrote may exceed the size limit. Strip such a row before charging the budget,
         // because all members must compute the same cost for it.
         CommandOutcome outcome = row.getOutcome().getResponse().size() > Budget.RESPONSE_BYTES_MAX

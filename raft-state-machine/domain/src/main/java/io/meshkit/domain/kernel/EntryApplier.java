@@ -167,8 +167,7 @@ public final class EntryApplier {
             return dryRun(request, budget);
         }
         if (!Check.isRequestId(options.getRequestId())) {
-            return rejected(request.validationError()
-                    .orElseGet(() -> CommandErrors.requestIdMissing()));
+            return rejected(request.validationError().orElseGet(() -> CommandErrors.requestIdMissing()));
         }
         byte[] key = RowKeys.dedupe(request.caller().principal(), options.getRequestId());
         if (request.operation() instanceof ReplicateRequest) {
@@ -186,7 +185,8 @@ public final class EntryApplier {
         }
         DedupeRow.Builder row = Dedupe.newRow(payloadHash, evaluation.storedOutcome(), evaluation.origin());
         if (budgetEnabled) {
-            Dedupe.putCharged(overlay, environment.kinds(), key, row, request, evaluation.freeBytes(), limits, counters);
+            Dedupe.putCharged(
+                    overlay, environment.kinds(), key, row, request, evaluation.freeBytes(), limits, counters);
         } else {
             Dedupe.put(overlay, key, row, expiresAtMs());
             // Below the feature level BUDGET, older members apply every command whatever it costs, so this one must

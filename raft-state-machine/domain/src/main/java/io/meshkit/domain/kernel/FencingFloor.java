@@ -98,9 +98,7 @@ public final class FencingFloor {
 
     /** Returns an error if the floor exceeds {@link #MAX}, otherwise null. */
     public static @Nullable ErrorDetail checkNotTooHigh(long floor) {
-        return floor <= MAX
-                ? null
-                : CommandErrors.revisionTooHigh(floor);
+        return floor <= MAX ? null : CommandErrors.revisionTooHigh(floor);
     }
 
     private static long highestCounter(RegistryCounters counters) {

@@ -70,9 +70,7 @@ public final class LeasePauses {
     /** Returns a retryable error while the named pause or the global one is in effect, otherwise null. */
     public static @Nullable ErrorDetail checkNotPaused(CommandContext context, String name) {
         long remainingMs = Math.max(untilMs(context.view(), ALL), untilMs(context.view(), name)) - context.timeMs();
-        return remainingMs <= 0
-                ? null
-                : CommandErrors.leasesPaused(remainingMs);
+        return remainingMs <= 0 ? null : CommandErrors.leasesPaused(remainingMs);
     }
 
     private static long untilMs(StoreView view, String name) {

@@ -66,8 +66,6 @@ public final class LeaseRows {
     /** Returns an error if the limit on leases has been reached, otherwise null. */
     public static @Nullable ErrorDetail checkLimit(CommandContext context) {
         long max = context.limits().leasesMax();
-        return context.hasRoom(COUNT_NAME, max)
-                ? null
-                : CommandErrors.tooManyLeases(max);
+        return context.hasRoom(COUNT_NAME, max) ? null : CommandErrors.tooManyLeases(max);
     }
 }

@@ -34,8 +34,9 @@ final class PolicyEnforcer {
      * such rejections are audited, and leave the request id free for a corrected retry.
      */
     static @Nullable ErrorDetail checkRequirements(List<PolicyRequirement> requirements) {
-        List<PolicyRequirement> unmet =
-                requirements.stream().filter(requirement -> !requirement.getMet()).toList();
+        List<PolicyRequirement> unmet = requirements.stream()
+                .filter(requirement -> !requirement.getMet())
+                .toList();
         return unmet.isEmpty() ? null : CommandErrors.requirementsNotMet(unmet);
     }
 

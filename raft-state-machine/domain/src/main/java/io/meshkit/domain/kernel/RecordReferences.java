@@ -87,7 +87,8 @@ public final class RecordReferences {
         if (record == null) {
             return null;
         }
-        RecordReference reference = newReference(kinds, record).setWrapped(wrapped).build();
+        RecordReference reference =
+                newReference(kinds, record).setWrapped(wrapped).build();
         return content.size() > INLINE_BYTES_MAX || content.equals(find(reference)) ? reference : null;
     }
 

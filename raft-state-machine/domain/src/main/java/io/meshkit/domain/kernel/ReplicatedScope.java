@@ -54,10 +54,12 @@ public final class ReplicatedScope {
                         field + ".kinds",
                         scope.getKindsCount(),
                         i -> check.that(
-                                SELECTABLE_KINDS.contains(scope.getKinds(i)), () -> CommandErrors.kindNotReplicable(field, scope.getKinds(i))))
+                                SELECTABLE_KINDS.contains(scope.getKinds(i)),
+                                () -> CommandErrors.kindNotReplicable(field, scope.getKinds(i))))
                 .ids(field + ".namespaces", scope.getNamespacesList())
                 .that(
-                        scope.getNamespacesCount() == 0 || includesKind(scope, "shard"), () -> CommandErrors.namespacesWithoutShards(field));
+                        scope.getNamespacesCount() == 0 || includesKind(scope, "shard"),
+                        () -> CommandErrors.namespacesWithoutShards(field));
     }
 
     /** Returns true if the scope includes the kind. A scope that lists no kinds includes all of them. */

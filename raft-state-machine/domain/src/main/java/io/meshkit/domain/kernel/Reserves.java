@@ -1,9 +1,9 @@
 package io.meshkit.domain.kernel;
-import io.meshkit.domain.rpc.Caller;
 
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Caller;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

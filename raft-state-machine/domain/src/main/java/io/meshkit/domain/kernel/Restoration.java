@@ -45,9 +45,7 @@ public final class Restoration {
 
     /** Returns the error that clients get while a restore is running, or null if none is. */
     public static @Nullable ErrorDetail checkNotRestoring(@Nullable RestoreRow restoreInProgress) {
-        return restoreInProgress == null
-                ? null
-                : CommandErrors.restoreInProgress(restoreInProgress);
+        return restoreInProgress == null ? null : CommandErrors.restoreInProgress(restoreInProgress);
     }
 
     /** Returns the progress of the running restore, or null if there is none. */

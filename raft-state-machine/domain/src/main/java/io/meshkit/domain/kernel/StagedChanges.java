@@ -1,11 +1,11 @@
 package io.meshkit.domain.kernel;
-import io.meshkit.domain.rpc.Caller;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.LeaseRow;
 import java.util.ArrayList;

@@ -62,8 +62,8 @@ record StoredOutcome(CommandOutcome outcome, long recordRevision) {
     private Message readRecordFromJournal(StoreView view) {
         AuditEntry entry = Journal.get(view, recordRevision);
         if (entry == null || entry.getChangesCount() != 1) {
-            throw new IllegalStateException(
-                    "a stored response refers to the journal entry of revision " + recordRevision + ", which is missing or does not have exactly one change");
+            throw new IllegalStateException("a stored response refers to the journal entry of revision "
+                    + recordRevision + ", which is missing or does not have exactly one change");
         }
         RegistryRecord record = recordOf(entry);
         return (Message) record.getField(record.getOneofFieldDescriptor(KIND));

@@ -116,9 +116,7 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
         boolean fits = context.featureLevel() < FeatureLevel.STORAGE_CHARGES
                 || updated.getSerializedSize() <= DomainLimits.LEADERSHIP_BYTES_MAX
                 || (current != null && labelChars(updated) <= labelChars(current));
-        return fits
-                ? Decision.put(updated)
-                : Decision.refuse(LeadershipErrors.tooLarge(updated));
+        return fits ? Decision.put(updated) : Decision.refuse(LeadershipErrors.tooLarge(updated));
     }
 
     private static long labelChars(Leadership scope) {

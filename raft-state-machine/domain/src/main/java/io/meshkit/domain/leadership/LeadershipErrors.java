@@ -22,20 +22,23 @@ final class LeadershipErrors {
     static ErrorDetail tooManyCandidates(String scope) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "election " + scope + " has reached the limit of " + DomainLimits.LEADERSHIP_CANDIDATES_MAX + " waiting candidates",
+                "election " + scope + " has reached the limit of " + DomainLimits.LEADERSHIP_CANDIDATES_MAX
+                        + " waiting candidates",
                 "Retry after some candidates have resigned.");
     }
 
     static ErrorDetail tooLarge(Leadership election) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "election " + election.getScope() + " would take " + election.getSerializedSize() + " bytes with its candidates, and the limit is " + DomainLimits.LEADERSHIP_BYTES_MAX,
+                "election " + election.getScope() + " would take " + election.getSerializedSize()
+                        + " bytes with its candidates, and the limit is " + DomainLimits.LEADERSHIP_BYTES_MAX,
                 "Give the candidates fewer or shorter labels.");
     }
 
     static ErrorDetail deletionWithLeader(Leadership election) {
         return Errors.precondition(
-                "election " + election.getScope() + " cannot be deleted while " + election.getLeaderId() + " is its leader",
+                "election " + election.getScope() + " cannot be deleted while " + election.getLeaderId()
+                        + " is its leader",
                 "Have the leader resign first.");
     }
 
@@ -45,7 +48,10 @@ final class LeadershipErrors {
         return Errors.ofField(
                 ErrorCode.STALE_FENCING_TOKEN,
                 Fencing.FIELD,
-                "fencing token " + token + " is not valid for election " + scope + ", " + (leadership == null ? "which does not exist" : "whose current token is " + leadership.getFencingToken()),
+                "fencing token " + token + " is not valid for election " + scope + ", "
+                        + (leadership == null
+                                ? "which does not exist"
+                                : "whose current token is " + leadership.getFencingToken()),
                 "Stop acting as the leader, and campaign again.");
     }
 

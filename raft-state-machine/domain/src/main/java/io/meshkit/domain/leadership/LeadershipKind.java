@@ -62,7 +62,13 @@ public final class LeadershipKind extends AbstractRecordKind<Leadership> {
         TreeSet<Long> previousLeases = leaseIds(before);
         for (LeadershipCandidate candidate : after.getCandidatesList()) {
             if (!previousLeases.contains(candidate.getLeaseId())) {
-                putLease(context, after, candidate.getLeaseId(), candidate.getCandidateId(), candidate.getTtl(), NO_FENCING_TOKEN);
+                putLease(
+                        context,
+                        after,
+                        candidate.getLeaseId(),
+                        candidate.getCandidateId(),
+                        candidate.getTtl(),
+                        NO_FENCING_TOKEN);
             }
         }
     }

@@ -56,9 +56,12 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
         for (LeaseStep step : request.getStepsList()) {
             check.known("steps.kind", step.getKind())
                     .that(step.getLeaseId() > 0, () -> Errors.notPositive("steps.leaseId", step.getLeaseId()))
-                    .that(seenLeaseIds.add(step.getLeaseId()), () -> Errors.duplicate("steps.leaseId", "lease", Long.toString(step.getLeaseId())))
                     .that(
-                            step.getKind() != LeaseStep.Kind.CHECKPOINT || step.getRemainingMs() > 0, () -> Errors.notPositive("steps.remainingMs", step.getRemainingMs()));
+                            seenLeaseIds.add(step.getLeaseId()),
+                            () -> Errors.duplicate("steps.leaseId", "lease", Long.toString(step.getLeaseId())))
+                    .that(
+                            step.getKind() != LeaseStep.Kind.CHECKPOINT || step.getRemainingMs() > 0,
+                            () -> Errors.notPositive("steps.remainingMs", step.getRemainingMs()));
         }
     }
 
@@ -135,7 +138,8 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
                     setPeerStatus(context, lease, PeerStatus.PEER_STATUS_SUSPECT);
                 }
             }
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("unknown kind of lease step: " + step);
+            case KIND_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalStateException("unknown kind of lease step: " + step);
         }
         return true;
     }
@@ -159,7 +163,8 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
     private static <T extends Message> T requireRecord(CommandContext context, RecordKind<T> kind, RecordRef<T> ref) {
         T record = kind.get(context.view(), ref);
         if (record == null) {
-            throw new StorageException("the store is inconsistent: a lease belongs to the missing " + kind.name() + " " + ref.name());
+            throw new StorageException(
+                    "the store is inconsistent: a lease belongs to the missing " + kind.name() + " " + ref.name());
         }
         return record;
     }

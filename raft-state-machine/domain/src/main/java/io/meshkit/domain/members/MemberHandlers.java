@@ -55,7 +55,9 @@ public final class MemberHandlers {
                 previousState == State.JOINING
                         ? Decision.remove()
                         : Decision.refuse(Errors.precondition(
-                                "cannot cancel the join of " + requestedMember.getNode() + ", because it is not joining", "To see the state of the members, run: omnirelay quorum status"));
+                                "cannot cancel the join of " + requestedMember.getNode()
+                                        + ", because it is not joining",
+                                "To see the state of the members, run: omnirelay quorum status"));
             case MEMBER, LEAVING, REMOVED -> Decision.put(requestedMember);
             case UNRECOGNIZED -> throw new IllegalStateException("unknown member state: " + requestedMember.getState());
         };

@@ -130,8 +130,11 @@ public final class OutcomeAccount {
                 ? null
                 : RegistryException.detail(
                                 ErrorCode.OVERLOADED,
-                                "the caller has sent too many rejected or no-op mutations: their responses, which are" + " stored for retries, have reached the limit of " + limits.outcomeBytesMax() + " bytes",
-                                "Stop repeating mutations that change nothing or are rejected." + " Other mutations are still accepted.")
+                                "the caller has sent too many rejected or no-op mutations: their responses, which are"
+                                        + " stored for retries, have reached the limit of " + limits.outcomeBytesMax()
+                                        + " bytes",
+                                "Stop repeating mutations that change nothing or are rejected."
+                                        + " Other mutations are still accepted.")
                         .setRetryDelay(Times.duration(firstExpiryMs - timeMs))
                         .build();
     }

@@ -142,8 +142,7 @@ public final class PeerAdminHandlers {
             return rejectQuarantined(peer, action);
         }
         String state = peer.getAdminState().name().substring("PEER_ADMIN_STATE_".length());
-        return Decision.refuse(
-                PeerErrors.illegalTransition(peer, state, action, hint));
+        return Decision.refuse(PeerErrors.illegalTransition(peer, state, action, hint));
     }
 
     private static IllegalStateException unknownAdminState(Peer peer) {

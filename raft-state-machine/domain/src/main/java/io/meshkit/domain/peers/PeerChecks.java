@@ -37,8 +37,7 @@ final class PeerChecks {
     }
 
     private static void checkHealth(PeerHealth health, Check check) {
-        check.that(
-                        health.getPending() >= 0, () -> Errors.negative("peer.health.pending", health.getPending()))
+        check.that(health.getPending() >= 0, () -> Errors.negative("peer.health.pending", health.getPending()))
                 .number("peer.health.latencyP99Ms", health.getLatencyP99Ms(), 0, Double.MAX_VALUE)
                 .number("peer.health.errorRate", health.getErrorRate(), 0, 1)
                 .number("peer.health.backpressure", health.getBackpressure(), 0, 1);

@@ -13,10 +13,7 @@ final class PeerErrors {
     // Registrations and updates
 
     static ErrorDetail downWithLease() {
-        return Errors.invalid(
-                "leaseTtl",
-                "a peer that is registered as down cannot have a lease",
-                "Omit leaseTtl.");
+        return Errors.invalid("leaseTtl", "a peer that is registered as down cannot have a lease", "Omit leaseTtl.");
     }
 
     static ErrorDetail downBeforeLeaving(Peer current) {
@@ -34,18 +31,11 @@ final class PeerErrors {
     }
 
     static ErrorDetail noLabels() {
-        return Errors.invalid(
-                "set",
-                "the request contains no labels",
-                "Specify at least one label to set or remove.");
+        return Errors.invalid("set", "the request contains no labels", "Specify at least one label to set or remove.");
     }
 
     static ErrorDetail clusterNotFound(String cluster) {
-        return Errors.missingReference(
-                "peer.clusterId",
-                "cluster",
-                cluster,
-                "Create the cluster first.");
+        return Errors.missingReference("peer.clusterId", "cluster", cluster, "Create the cluster first.");
     }
 
     static ErrorDetail tooManyPeers(long count, long max) {
@@ -59,14 +49,11 @@ final class PeerErrors {
 
     static ErrorDetail quarantined(Peer peer, String action) {
         return Errors.precondition(
-                "peer " + peer.getId() + " is quarantined and cannot be " + action,
-                "Unquarantine it first.");
+                "peer " + peer.getId() + " is quarantined and cannot be " + action, "Unquarantine it first.");
     }
 
     static ErrorDetail illegalTransition(Peer peer, String state, String action, String hint) {
-        return Errors.precondition(
-                "peer " + peer.getId() + " is " + state + " and cannot be " + action,
-                hint);
+        return Errors.precondition("peer " + peer.getId() + " is " + state + " and cannot be " + action, hint);
     }
 
     static ErrorDetail holdsShards(String peer, int heldCount) {
@@ -77,7 +64,8 @@ final class PeerErrors {
 
     static ErrorDetail ownsShards(String peer, int ownedCount, int ledCount) {
         return Errors.precondition(
-                "peer " + peer + " still owns " + IndexScans.formatCount(ownedCount) + " shards and is the leader of " + IndexScans.formatCount(ledCount),
+                "peer " + peer + " still owns " + IndexScans.formatCount(ownedCount) + " shards and is the leader of "
+                        + IndexScans.formatCount(ledCount),
                 "Assign its shards to other peers first.");
     }
 }

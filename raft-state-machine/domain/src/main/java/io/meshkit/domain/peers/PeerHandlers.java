@@ -242,8 +242,7 @@ public final class PeerHandlers {
 
     private static void checkLabels(LabelPeerRequest request, Check check) {
         check.id("id", request.getId())
-                .that(
-                        request.getSetCount() + request.getRemoveCount() > 0, PeerErrors::noLabels);
+                .that(request.getSetCount() + request.getRemoveCount() > 0, PeerErrors::noLabels);
         Labels.check(request.getSetMap(), "set", request.getRemoveList(), "remove", check);
     }
 

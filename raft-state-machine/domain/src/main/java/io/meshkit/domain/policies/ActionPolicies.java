@@ -104,7 +104,8 @@ public final class ActionPolicies implements Policies {
                                 .setMet(problem.isEmpty())
                                 .setDetail(required.getDetail() + (problem.isEmpty() ? "" : ", and " + problem));
                     }
-                    case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("unknown kind of policy requirement");
+                    case KIND_UNSPECIFIED, UNRECOGNIZED ->
+                        throw new IllegalStateException("unknown kind of policy requirement");
                 }
                 requirements.add(requirement.build());
             }

@@ -72,7 +72,9 @@ final class Approvals {
         int requiredVotes = policy.getRequiredApprovals();
         String approversSuffix =
                 policy.getApproversCount() == 0 ? "" : " from " + String.join(" or ", policy.getApproversList());
-        return (requiredVotes == 1 ? "the approval of another user" : "the approval of " + requiredVotes + " other users")
+        return (requiredVotes == 1
+                        ? "the approval of another user"
+                        : "the approval of " + requiredVotes + " other users")
                 + approversSuffix;
     }
 

@@ -15,9 +15,7 @@ final class PolicyErrors {
 
     static ErrorDetail noVerbs() {
         return Errors.invalid(
-                "actionPolicy.verbs",
-                "the policy has no verbs",
-                "Specify at least one RPC, or * for all mutations.");
+                "actionPolicy.verbs", "the policy has no verbs", "Specify at least one RPC, or * for all mutations.");
     }
 
     static ErrorDetail invalidVerb(String field, String verb) {
@@ -107,7 +105,8 @@ final class PolicyErrors {
 
     static ErrorDetail enoughApprovals(Approval approval) {
         return Errors.precondition(
-                "approval " + approval.getId() + " already has the maximum of " + approval.getApprovedByCount() + " approvers",
+                "approval " + approval.getId() + " already has the maximum of " + approval.getApprovedByCount()
+                        + " approvers",
                 "Have " + approval.getRequester() + " send the request with this approval.");
     }
 

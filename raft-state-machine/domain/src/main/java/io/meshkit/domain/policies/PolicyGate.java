@@ -1,8 +1,8 @@
 package io.meshkit.domain.policies;
 
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.Policies;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.storage.StoreView;
 
 /**

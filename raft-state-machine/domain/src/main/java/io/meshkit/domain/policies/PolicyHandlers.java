@@ -55,25 +55,31 @@ public final class PolicyHandlers {
         check.id(field + "id", policy.getId())
                 .meta(field + "meta", policy.getMeta())
                 .text(field + "description", policy.getDescription())
-                .that(
-                        policy.getVerbsCount() > 0, PolicyErrors::noVerbs)
+                .that(policy.getVerbsCount() > 0, PolicyErrors::noVerbs)
                 .each(
                         field + "verbs",
                         policy.getVerbsCount(),
                         i -> check.that(
-                                RPC_NAME_PATTERN.matcher(policy.getVerbs(i)).matches(), () -> PolicyErrors.invalidVerb(field + "verbs[" + i + "]", policy.getVerbs(i))))
+                                RPC_NAME_PATTERN.matcher(policy.getVerbs(i)).matches(),
+                                () -> PolicyErrors.invalidVerb(field + "verbs[" + i + "]", policy.getVerbs(i))))
                 .ids(field + "namespaces", policy.getNamespacesList())
                 .ids(field + "clusters", policy.getClustersList())
                 .that(
-                        policy.getRequireReason() || policy.getRequireTicket() || policy.getRequiredApprovals() > 0, PolicyErrors::noRequirements)
+                        policy.getRequireReason() || policy.getRequireTicket() || policy.getRequiredApprovals() > 0,
+                        PolicyErrors::noRequirements)
                 .that(
                         policy.getRequiredApprovals() >= 0
-                                && policy.getRequiredApprovals() <= DomainLimits.APPROVALS_REQUIRED_MAX, () -> Errors.outOfRange(field + "requiredApprovals", policy.getRequiredApprovals(), 0, DomainLimits.APPROVALS_REQUIRED_MAX))
+                                && policy.getRequiredApprovals() <= DomainLimits.APPROVALS_REQUIRED_MAX,
+                        () -> Errors.outOfRange(
+                                field + "requiredApprovals",
+                                policy.getRequiredApprovals(),
+                                0,
+                                DomainLimits.APPROVALS_REQUIRED_MAX))
                 .that(
-                        policy.getTicketPattern().isEmpty() || policy.getRequireTicket(), PolicyErrors::patternWithoutTicket);
+                        policy.getTicketPattern().isEmpty() || policy.getRequireTicket(),
+                        PolicyErrors::patternWithoutTicket);
         if (policy.hasApprovalTtl()) {
-            check.that(
-                            policy.getRequiredApprovals() > 0, PolicyErrors::ttlWithoutApprovals)
+            check.that(policy.getRequiredApprovals() > 0, PolicyErrors::ttlWithoutApprovals)
                     .duration(
                             field + "approvalTtl",
                             policy.getApprovalTtl(),
@@ -82,7 +88,8 @@ public final class PolicyHandlers {
         }
         AccessChecks.checkGroups(field + "approvers", policy.getApproversList(), check);
         check.that(
-                policy.getApproversCount() == 0 || policy.getRequiredApprovals() > 0, PolicyErrors::approversWithoutApprovals);
+                policy.getApproversCount() == 0 || policy.getRequiredApprovals() > 0,
+                PolicyErrors::approversWithoutApprovals);
         TicketPattern.check(field + "ticketPattern", policy.getTicketPattern(), check);
     }
 

@@ -19,8 +19,7 @@ record TicketPattern(String text) {
             char c = text.charAt(i);
             // A # matches all consecutive digits, so a digit or another # after it could never match.
             char next = i + 1 < text.length() ? text.charAt(i + 1) : ' ';
-            check.that(
-                    c != '*' || i + 1 == text.length(), () -> PolicyErrors.misplacedWildcard(field, text));
+            check.that(c != '*' || i + 1 == text.length(), () -> PolicyErrors.misplacedWildcard(field, text));
             check.that(
                     c != '#' || !(isDigit(next) || next == '#'), () -> PolicyErrors.digitAfterNumberSign(field, text));
         }

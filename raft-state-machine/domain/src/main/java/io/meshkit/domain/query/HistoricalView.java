@@ -85,7 +85,8 @@ public final class HistoricalView {
      * @param isRelevantRevision tests a revision; must be true if it changed a record that matches the filter before or
      *     after the change
      */
-    public static Result selectionAt(KindCatalog kinds, StoreView view, long revision, LongPredicate isRelevantRevision) {
+    public static Result selectionAt(
+            KindCatalog kinds, StoreView view, long revision, LongPredicate isRelevantRevision) {
         StateRow state = StateRows.read(view);
         Result shortcutResult = withoutUndoing(view, state, revision, REVISIONS_MAX);
         if (shortcutResult != null) {

@@ -95,7 +95,8 @@ public final class Pages {
      */
     public static Pages of(StoreView view, Message request, PageRequest page, Range range, Check check) {
         check.that(
-                page.getSize() >= 0 && page.getSize() <= DomainLimits.PAGE_SIZE_MAX, () -> Errors.outOfRangeOrUnset("page.size", page.getSize(), DomainLimits.PAGE_SIZE_MAX));
+                page.getSize() >= 0 && page.getSize() <= DomainLimits.PAGE_SIZE_MAX,
+                () -> Errors.outOfRangeOrUnset("page.size", page.getSize(), DomainLimits.PAGE_SIZE_MAX));
         int pageSize = page.getSize() == 0 ? DomainLimits.PAGE_SIZE_DEFAULT : page.getSize();
         byte[] listHash = PositionTokens.hashOf(request, "page");
         PositionTokens tokens = PositionTokens.of(view);
@@ -147,14 +148,10 @@ public final class Pages {
 
     private static ErrorDetail invalidCursorError(Verification decodedCursor) {
         return switch (decodedCursor) {
-            case Verification.OtherQuorum foreign ->
-                QueryErrors.cursorOfAnotherQuorum();
-            case Verification.OtherRequest other ->
-                QueryErrors.cursorOfAnotherList();
-            case Verification.Forged forged ->
-                QueryErrors.invalidCursor();
-            case Verification.Valid validButOutOfRange ->
-                QueryErrors.cursorOfAnotherList();
+            case Verification.OtherQuorum foreign -> QueryErrors.cursorOfAnotherQuorum();
+            case Verification.OtherRequest other -> QueryErrors.cursorOfAnotherList();
+            case Verification.Forged forged -> QueryErrors.invalidCursor();
+            case Verification.Valid validButOutOfRange -> QueryErrors.cursorOfAnotherList();
         };
     }
 
@@ -170,7 +167,8 @@ public final class Pages {
             byte[] row =
                     range.table().equals(Tables.JOURNAL) ? value : view.get(Tables.JOURNAL, RowKeys.journal(revision));
             if (row == null) {
-                throw new StorageException("the store is inconsistent: an index refers to the missing audit entry " + revision);
+                throw new StorageException(
+                        "the store is inconsistent: an index refers to the missing audit entry " + revision);
             }
             byte[] unpackedRow = JournalRows.unpack(row);
             // The scan has already counted the scanned value, so add only the rest of the uncompressed row.

@@ -17,16 +17,19 @@ final class QueryErrors {
 
     static ErrorDetail revisionCompacted(StateRow state, long revision) {
         return RegistryException.detail(
-                ErrorCode.COMPACTED,
-                "the state at revision " + revision + " is no longer available, because too much has changed since",
-                "Restart the list without a cursor and with larger pages, or read the initial state of a" + " watch instead.").setCurrentRevision(state.getRevision()).setLowWatermarkRevision(StateRows.oldestWatchableRevision(state)).build();
+                        ErrorCode.COMPACTED,
+                        "the state at revision " + revision
+                                + " is no longer available, because too much has changed since",
+                        "Restart the list without a cursor and with larger pages, or read the initial state of a"
+                                + " watch instead.")
+                .setCurrentRevision(state.getRevision())
+                .setLowWatermarkRevision(StateRows.oldestWatchableRevision(state))
+                .build();
     }
 
     static ErrorDetail cursorOfAnotherQuorum() {
         return Errors.invalid(
-                "page.cursor",
-                "the page cursor was issued by another quorum",
-                "Restart the list without a cursor.");
+                "page.cursor", "the page cursor was issued by another quorum", "Restart the list without a cursor.");
     }
 
     static ErrorDetail cursorOfAnotherList() {
@@ -47,7 +50,8 @@ final class QueryErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 "orderBy",
-                "the list has more than " + DomainLimits.SORTED_ROWS_MAX + " rows or " + (Pages.RECORD_READ_BYTES_MAX >> 20) + " MiB to sort",
+                "the list has more than " + DomainLimits.SORTED_ROWS_MAX + " rows or "
+                        + (Pages.RECORD_READ_BYTES_MAX >> 20) + " MiB to sort",
                 "Filter by namespace, owner or cluster, or omit the sort order.");
     }
 

@@ -89,9 +89,9 @@ public final class RecordLookup {
     public static byte[] readIndexedRow(StoreView view, RecordRef<?> ref) {
         byte[] row = view.get(Tables.RECORDS, ref.key());
         if (row == null) {
-            throw new StorageException(
-                    "the store is inconsistent: an index refers to the missing " + ref.kind().name() + " " + ref.name() + ", row "
-                            + Arrays.toString(ref.key()) + " of " + Tables.RECORDS.name());
+            throw new StorageException("the store is inconsistent: an index refers to the missing "
+                    + ref.kind().name() + " " + ref.name() + ", row " + Arrays.toString(ref.key()) + " of "
+                    + Tables.RECORDS.name());
         }
         return row;
     }

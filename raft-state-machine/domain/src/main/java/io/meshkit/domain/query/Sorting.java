@@ -50,10 +50,10 @@ public final class Sorting<T> {
             String name = camelCase(words[0]);
             Field<T> field = fields.find(name);
             boolean descending = words.length == 2 && words[1].equals("desc");
-            check.that(
-                            field != null, () -> QueryErrors.unknownSortField(words[0], fields))
+            check.that(field != null, () -> QueryErrors.unknownSortField(words[0], fields))
                     .that(
-                            words.length == 1 || (words.length == 2 && (descending || words[1].equals("asc"))), () -> QueryErrors.invalidSortOrder(element))
+                            words.length == 1 || (words.length == 2 && (descending || words[1].equals("asc"))),
+                            () -> QueryErrors.invalidSortOrder(element))
                     .that(!names.contains(name), () -> Errors.duplicate("orderBy", "sort field", name));
             if (!check.isClean() || field == null) {
                 return new Sorting<>(List.of());

@@ -45,7 +45,8 @@ public final class QuotaHandlers {
         check.meta("namespaceQuota.meta", quota.getMeta())
                 .text("namespaceQuota.description", quota.getDescription())
                 .that(
-                        quota.getShardsMax() >= 0, () -> Errors.negative("namespaceQuota.shardsMax", quota.getShardsMax()));
+                        quota.getShardsMax() >= 0,
+                        () -> Errors.negative("namespaceQuota.shardsMax", quota.getShardsMax()));
     }
 
     /** Checks the name of a quota: a namespace, or * for namespaces without their own quota. */

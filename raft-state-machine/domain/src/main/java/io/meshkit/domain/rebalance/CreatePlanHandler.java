@@ -62,7 +62,8 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
                     .id(field + ".toNodeId", move.getToNodeId())
                     .text(field + ".reason", move.getReason())
                     .that(
-                            seenShardIds.add(move.getShardId()), () -> Errors.duplicate(field + ".shardId", "shard", move.getShardId()));
+                            seenShardIds.add(move.getShardId()),
+                            () -> Errors.duplicate(field + ".shardId", "shard", move.getShardId()));
         }
     }
 

@@ -1,9 +1,9 @@
 package io.meshkit.domain.rebalance;
-import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 
 import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import io.meshkit.domain.query.ReadMemory;
+import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.shards.ShardKind;

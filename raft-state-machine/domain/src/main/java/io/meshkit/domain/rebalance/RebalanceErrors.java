@@ -47,7 +47,9 @@ final class RebalanceErrors {
     static ErrorDetail illegalTransition(RebalancePlan plan, String action) {
         return Errors.precondition(
                 "plan " + plan.getId() + " is " + stateName(plan) + " and cannot be " + action,
-                plan.hasEndedAt() ? "Create a new plan." : "To see its state, run: omnirelay mesh shards rebalance status " + plan.getNamespace());
+                plan.hasEndedAt()
+                        ? "Create a new plan."
+                        : "To see its state, run: omnirelay mesh shards rebalance status " + plan.getNamespace());
     }
 
     static ErrorDetail planStillOpen(String namespace, RebalancePlan openPlan) {
@@ -58,18 +60,18 @@ final class RebalanceErrors {
 
     static ErrorDetail invalidPlanId(String id) {
         return Errors.invalid(
-                "id",
-                "invalid plan id " + Check.quote(id),
-                "Use the form NAMESPACE.NUMBER, such as orders.1042.");
+                "id", "invalid plan id " + Check.quote(id), "Use the form NAMESPACE.NUMBER, such as orders.1042.");
     }
 
     static ErrorDetail nothingToRollBack(RebalancePlan plan) {
         return Errors.precondition(
-                "plan " + plan.getId() + " has moved nothing, so it cannot be rolled back",
-                "Cancel it instead.");
+                "plan " + plan.getId() + " has moved nothing, so it cannot be rolled back", "Cancel it instead.");
     }
 
     private static String stateName(RebalancePlan plan) {
-        return plan.getState().name().substring("REBALANCE_PLAN_STATE_".length()).toLowerCase(Locale.ROOT);
+        return plan.getState()
+                .name()
+                .substring("REBALANCE_PLAN_STATE_".length())
+                .toLowerCase(Locale.ROOT);
     }
 }

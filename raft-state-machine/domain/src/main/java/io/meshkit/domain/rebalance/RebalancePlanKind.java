@@ -56,8 +56,7 @@ public final class RebalancePlanKind extends AbstractRecordKind<RebalancePlan> {
                 && id.length() - dot - 1 <= 19
                 && id.length() > dot + 1
                 && id.chars().skip(dot + 1L).allMatch(c -> c >= '0' && c <= '9');
-        check.that(
-                valid, () -> RebalanceErrors.invalidPlanId(id));
+        check.that(valid, () -> RebalanceErrors.invalidPlanId(id));
     }
 
     /** Returns the key prefix of the rows of a namespace's plans. */

@@ -155,7 +155,8 @@ public final class RebalanceStatuses {
             setSummary(
                     status,
                     RebalanceState.REBALANCE_STATE_INVESTIGATING,
-                    "the load is uneven; a plan will be created after the settle time, within a" + " maintenance window");
+                    "the load is uneven; a plan will be created after the settle time, within a"
+                            + " maintenance window");
             return;
         }
         String unownedDetail =

@@ -74,7 +74,8 @@ public final class RebalanceStepHandlers {
             check.id("assignments.shardId", assignment.getShardId())
                     .optionalId("assignments.ownerNodeId", assignment.getOwnerNodeId())
                     .that(
-                            seenShardIds.add(assignment.getShardId()), () -> Errors.duplicate("assignments.shardId", "shard", assignment.getShardId()));
+                            seenShardIds.add(assignment.getShardId()),
+                            () -> Errors.duplicate("assignments.shardId", "shard", assignment.getShardId()));
         }
     }
 

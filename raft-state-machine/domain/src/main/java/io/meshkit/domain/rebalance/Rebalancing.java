@@ -1,12 +1,12 @@
 package io.meshkit.domain.rebalance;
-import io.meshkit.domain.rebalance.policy.MaintenanceWindows;
 
 import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.query.ReadMemory;
+import io.meshkit.domain.rebalance.policy.MaintenanceWindows;
 import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.shards.ShardHolders;
-import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;

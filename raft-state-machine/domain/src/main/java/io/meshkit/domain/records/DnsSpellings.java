@@ -27,7 +27,9 @@ public record DnsSpellings(String prefix) {
     public static final int LEVEL = 4;
 
     public static boolean needsRow(CommandContext context, String name) {
-        return context.featureLevel() >= LEVEL && !name.equals(ServiceRules.dnsName(name)) && ServiceRules.fitsDns(name);
+        return context.featureLevel() >= LEVEL
+                && !name.equals(ServiceRules.dnsName(name))
+                && ServiceRules.fitsDns(name);
     }
 
     /** Returns the existing spelling that has the DNS name, or null if there is none. */

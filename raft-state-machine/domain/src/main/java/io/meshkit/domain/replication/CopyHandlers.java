@@ -70,7 +70,8 @@ public final class CopyHandlers {
     private static void check(List<CopiedRecord> records, Check check) {
         for (CopiedRecord copiedRecord : records) {
             check.that(
-                    copiedRecord.getRecord().getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET, ReplicationErrors::unknownRecordKind);
+                    copiedRecord.getRecord().getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
+                    ReplicationErrors::unknownRecordKind);
         }
     }
 

@@ -64,8 +64,8 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
         }
         // If bindings are not replicated, the principals cannot be listed here.
         if (!BINDING.isReplicatedByDefault(topology.record().getScope())) {
-            return warning(
-                    "all clients that use a token or a workload certificate of " + topology.primary() + " will lose access");
+            return warning("all clients that use a token or a workload certificate of " + topology.primary()
+                    + " will lose access");
         }
         for (Binding binding : readableRecords(BINDING)) {
             String subject = binding.hasPrincipal() ? binding.getPrincipal() : binding.getGroup();
@@ -134,8 +134,10 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
 
     private PreflightCheck warning(String finding) {
         String remedy = areCredentialsShared()
-                ? "Tokens from an access file are not shared. To replace them, run:" + " omnirelay mesh access tokens issue"
-                : "Issue credentials in " + target + ", or share them between all regions while the primary is running:" + " omnirelay mesh replication share-credentials";
+                ? "Tokens from an access file are not shared. To replace them, run:"
+                        + " omnirelay mesh access tokens issue"
+                : "Issue credentials in " + target + ", or share them between all regions while the primary is running:"
+                        + " omnirelay mesh replication share-credentials";
         return passedCheck(finding).setWarning(true).setHint(remedy).build();
     }
 

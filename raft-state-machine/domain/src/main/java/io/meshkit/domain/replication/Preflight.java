@@ -43,7 +43,8 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 topology.isFailingOver()
                         ? failed(
                                 "failover",
-                                "another failover to " + other.getTo() + " by " + other.getRequestedBy() + " is running",
+                                "another failover to " + other.getTo() + " by " + other.getRequestedBy()
+                                        + " is running",
                                 "Wait until it ends. To see its progress, run: " + STATUS_COMMAND)
                         : passed("failover", "no other is running"));
         checks.add(checkClusterState(target));
@@ -104,7 +105,8 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 ? failed(
                         "primary",
                         topology.primary() + " is reachable and still accepts writes",
-                        "Promote without --force, which loses no data, or first run at the primary:" + " omnirelay mesh replication fence")
+                        "Promote without --force, which loses no data, or first run at the primary:"
+                                + " omnirelay mesh replication fence")
                 : passed("primary", topology.primary() + " takes no writes");
     }
 
@@ -146,7 +148,10 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                         region + " is still copying the records",
                         "Wait until it is a follower. To check, run: " + STATUS_COMMAND);
             case REGION_ROLE_INVALIDATED ->
-                failed("role", region + " is invalidated by an earlier failover", "First run: omnirelay mesh replication rejoin " + region);
+                failed(
+                        "role",
+                        region + " is invalidated by an earlier failover",
+                        "First run: omnirelay mesh replication rejoin " + region);
             case REGION_ROLE_PRIMARY, REGION_ROLE_UNSPECIFIED, UNRECOGNIZED ->
                 failed("role", region + " is not a follower", "To see the current roles, run: " + STATUS_COMMAND);
         };
@@ -179,7 +184,8 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 : failed(
                         "lag",
                         finding,
-                        "Wait until it has caught up. The limit is the maximum write pause, or the maximum" + " lag in the clusters' failover policies if that is lower.");
+                        "Wait until it has caught up. The limit is the maximum write pause, or the maximum"
+                                + " lag in the clusters' failover policies if that is lower.");
     }
 
     private Cluster cluster(String id) {

@@ -36,10 +36,10 @@ final class RegionChecks {
                 .text(field + ".name", region.getName(), NAME_MAX)
                 .id(field + ".quorumId", region.getQuorumId())
                 .text(field + ".principal", region.getPrincipal(), DomainLimits.SPIFFE_ID_MAX)
+                .that(region.getPrincipal().startsWith("spiffe://"), () -> ReplicationErrors.noSpiffeId(field, region))
                 .that(
-                        region.getPrincipal().startsWith("spiffe://"), () -> ReplicationErrors.noSpiffeId(field, region))
-                .that(
-                        region.getNodesCount() > 0 && isDistinct(region.getNodesList(), NodeAddress::getNode), () -> ReplicationErrors.invalidNodes(field, region))
+                        region.getNodesCount() > 0 && isDistinct(region.getNodesList(), NodeAddress::getNode),
+                        () -> ReplicationErrors.invalidNodes(field, region))
                 .each(
                         field + ".nodes",
                         region.getNodesCount(),
@@ -52,7 +52,10 @@ final class RegionChecks {
 
     private static void checkNode(String field, NodeAddress node, Check check) {
         check.id(field + ".node", node.getNode())
-                .required(field + ".host", node.getHost(), "Specify a host name or address that the other regions can reach.")
+                .required(
+                        field + ".host",
+                        node.getHost(),
+                        "Specify a host name or address that the other regions can reach.")
                 .text(field + ".host", node.getHost())
                 .number(field + ".httpsPort", node.getHttpsPort(), 0, PORT_MAX)
                 .number(field + ".grpcPort", node.getGrpcPort(), 1, PORT_MAX);
@@ -80,7 +83,8 @@ final class RegionChecks {
                         topology.epoch() > 0
                                 && record.getMeta().getVersion() > 0
                                 && topology.region(topology.primary()).isPresent()
-                                && isDistinct(record.getRegionsList(), Region::getName), () -> ReplicationErrors.invalidReplicationRecord(field))
+                                && isDistinct(record.getRegionsList(), Region::getName),
+                        () -> ReplicationErrors.invalidReplicationRecord(field))
                 .each(field + ".regions", record.getRegionsCount(), i -> {
                     String regionField = field + ".regions[" + i + "]";
                     checkRegion(regionField, record.getRegions(i), check);

@@ -252,10 +252,9 @@ public final class RegionHandlers {
         if (!RegionRecords.makeAccessFileBindingsLocal(context, scope)) {
             return ReplicationErrors.wouldLoseAdministrators();
         }
-        try (ReplicatedRecordCursor records = new ReplicatedRecordCursor(context.kinds(), context.view(), scope, Keys.EMPTY, null)) {
-            return replace || !records.next()
-                    ? null
-                    : ReplicationErrors.wouldReplaceRecords(records.name());
+        try (ReplicatedRecordCursor records =
+                new ReplicatedRecordCursor(context.kinds(), context.view(), scope, Keys.EMPTY, null)) {
+            return replace || !records.next() ? null : ReplicationErrors.wouldReplaceRecords(records.name());
         }
     }
 

@@ -26,7 +26,8 @@ final class ReplicatedRecordCursor implements AutoCloseable {
     private byte[] key = Keys.EMPTY;
 
     /** Covers the keys {@code [from, to)}; a null {@code to} means no upper bound. */
-    ReplicatedRecordCursor(KindCatalog kinds, StoreView view, ReplicationScope scope, byte[] from, byte @Nullable [] to) {
+    ReplicatedRecordCursor(
+            KindCatalog kinds, StoreView view, ReplicationScope scope, byte[] from, byte @Nullable [] to) {
         this.kinds = kinds;
         this.kind = kinds.all().getFirst();
         this.scope = scope;
@@ -45,8 +46,7 @@ final class ReplicatedRecordCursor implements AutoCloseable {
             }
             // Parse the record's name only if the scope depends on it, because parsing a million rows takes seconds.
             boolean dependsOnName = kind == BINDING || scope.getNamespacesCount() > 0;
-            if (kind.isReplicated(
-                    scope, dependsOnName ? kinds.refOf(record()).name() : "")) {
+            if (kind.isReplicated(scope, dependsOnName ? kinds.refOf(record()).name() : "")) {
                 return true;
             }
         }

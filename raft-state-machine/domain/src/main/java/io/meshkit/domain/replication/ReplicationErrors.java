@@ -31,7 +31,12 @@ final class ReplicationErrors {
         return Errors.of(
                 ErrorCode.NOT_FOUND,
                 "there is no region " + name,
-                "Use one of: " + String.join(", ", topology.record().getRegionsList().stream().map(Region::getName).toList()) + ".");
+                "Use one of: "
+                        + String.join(
+                                ", ",
+                                topology.record().getRegionsList().stream()
+                                        .map(Region::getName)
+                                        .toList()) + ".");
     }
 
     static ErrorDetail noSpiffeId(String field, Region region) {
@@ -65,7 +70,8 @@ final class ReplicationErrors {
     static ErrorDetail regionExists(Region existingRegion) {
         return Errors.of(
                 ErrorCode.ALREADY_EXISTS,
-                "quorum " + existingRegion.getQuorumId() + " is already registered as region " + existingRegion.getName(),
+                "quorum " + existingRegion.getQuorumId() + " is already registered as region "
+                        + existingRegion.getName(),
                 "Each region needs its own name and its own quorum. Choose others, or remove that region first.");
     }
 
@@ -78,8 +84,7 @@ final class ReplicationErrors {
 
     static ErrorDetail removalOfPrimary(String region) {
         return Errors.precondition(
-                "region " + region + " is the primary and cannot be removed",
-                "Promote another region first.");
+                "region " + region + " is the primary and cannot be removed", "Promote another region first.");
     }
 
     static ErrorDetail notAdded() {
@@ -97,7 +102,8 @@ final class ReplicationErrors {
     static ErrorDetail hasLeases(long count) {
         return Errors.precondition(
                 "this quorum holds " + count + " leases, whose ids could conflict with those of the primary",
-                "Stop its peers, leaders and workers, or point them at the primary." + " Then wait until their leases have expired.");
+                "Stop its peers, leaders and workers, or point them at the primary."
+                        + " Then wait until their leases have expired.");
     }
 
     static ErrorDetail wouldLoseAdministrators() {
@@ -120,8 +126,10 @@ final class ReplicationErrors {
 
     static ErrorDetail alreadyReplicated(CommandContext context) {
         return Errors.precondition(
-                "this quorum is already region " + context.region().row().getName() + ", with " + Topology.of(context.view()).primary() + " as its primary",
-                "A quorum can belong to only one group of regions. To leave this one, run:" + " omnirelay mesh replication leave");
+                "this quorum is already region " + context.region().row().getName() + ", with "
+                        + Topology.of(context.view()).primary() + " as its primary",
+                "A quorum can belong to only one group of regions. To leave this one, run:"
+                        + " omnirelay mesh replication leave");
     }
 
     // Copying records
@@ -135,7 +143,8 @@ final class ReplicationErrors {
 
     static ErrorDetail changeOutOfOrder(ChangeOrigin origin) {
         return Errors.precondition(
-                "revision " + origin.getRevision() + " of region " + origin.getRegion() + " is not the next change that this region expects",
+                "revision " + origin.getRevision() + " of region " + origin.getRegion()
+                        + " is not the next change that this region expects",
                 "Resume replication from this region's current position.");
     }
 
@@ -153,20 +162,21 @@ final class ReplicationErrors {
 
     static ErrorDetail conflictingChange(RecordRef<?> ref) {
         return Errors.precondition(
-                "the replicated change of " + ref.kind().name() + " " + ref.name() + " conflicts with this region's records",
-                "Compare the regions with 'omnirelay mesh replication verify'." + " To copy all records again, run: omnirelay mesh replication rejoin");
+                "the replicated change of " + ref.kind().name() + " " + ref.name()
+                        + " conflicts with this region's records",
+                "Compare the regions with 'omnirelay mesh replication verify'."
+                        + " To copy all records again, run: omnirelay mesh replication rejoin");
     }
 
     static ErrorDetail invalidKeyRange() {
         return Errors.invalid(
-                "toKey",
-                "toKey must be greater than fromKey",
-                "Use the nextKey values of earlier responses.");
+                "toKey", "toKey must be greater than fromKey", "Use the nextKey values of earlier responses.");
     }
 
     static ErrorDetail positionUnavailable(HashReplicatedRecordsRequest request) {
         return Errors.precondition(
-                "this region does not have the state at replication sequence " + request.getPosition().getSequence(),
+                "this region does not have the state at replication sequence "
+                        + request.getPosition().getSequence(),
                 "Compare the regions again after they have caught up with each other.");
     }
 
@@ -193,9 +203,7 @@ final class ReplicationErrors {
     // Failover and recovery
 
     static ErrorDetail preflightFailed(String region, PreflightCheck check) {
-        return Errors.precondition(
-                "region " + region + " cannot be promoted: " + check.getFound(),
-                check.getHint());
+        return Errors.precondition("region " + region + " cannot be promoted: " + check.getFound(), check.getHint());
     }
 
     static ErrorDetail forcedFromAnotherRegion(String localRegion, String target) {
@@ -206,25 +214,32 @@ final class ReplicationErrors {
 
     static ErrorDetail failoverStepOutdated(AdvanceFailoverRequest request) {
         return Errors.precondition(
-                "this step of failover " + request.getFailoverId() + " no longer applies, because the failover's state has changed",
+                "this step of failover " + request.getFailoverId()
+                        + " no longer applies, because the failover's state has changed",
                 "To see its state, run: omnirelay mesh replication status");
     }
 
     static ErrorDetail rejoinOfPrimary(RegionRow regionState) {
         return Errors.precondition(
                 "region " + regionState.getName() + " cannot rejoin, because it still considers itself the primary",
-                "If another region was promoted, wait until the two are connected. To check, run:" + " omnirelay mesh replication status");
+                "If another region was promoted, wait until the two are connected. To check, run:"
+                        + " omnirelay mesh replication status");
     }
 
-    static ErrorDetail lostChangesNotConfirmed(RegionRow regionState, long lostRecordCount, RejoinRegionRequest request) {
+    static ErrorDetail lostChangesNotConfirmed(
+            RegionRow regionState, long lostRecordCount, RejoinRegionRequest request) {
         return Errors.precondition(
-                "region " + regionState.getName() + " has " + lostRecordCount + " changes that the primary lacks, but the request confirms the loss of " + request.getLostRecords(),
+                "region " + regionState.getName() + " has " + lostRecordCount
+                        + " changes that the primary lacks, but the request confirms the loss of "
+                        + request.getLostRecords(),
                 "To save them to a file and then rejoin, run: omnirelay mesh replication rejoin");
     }
 
     static ErrorDetail noPrimaryInSource() {
         return Errors.precondition(
-                "the recovery source lists no primary to follow, because this quorum was not one of" + " several regions at that time",
-                "Recover from another source. Alternatively, recover with --leave-replication, and then" + " run: omnirelay mesh replication add");
+                "the recovery source lists no primary to follow, because this quorum was not one of"
+                        + " several regions at that time",
+                "Recover from another source. Alternatively, recover with --leave-replication, and then"
+                        + " run: omnirelay mesh replication add");
     }
 }

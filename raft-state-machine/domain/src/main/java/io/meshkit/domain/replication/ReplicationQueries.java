@@ -37,7 +37,9 @@ public final class ReplicationQueries {
     public static List<QueryHandler<?>> all(KindCatalog kinds) {
         return List.of(
                 new QueryHandler<>(ListLostChangesRequest.getDefaultInstance(), ReplicationQueries::listLostChanges),
-                new QueryHandler<>(HashReplicatedRecordsRequest.getDefaultInstance(), (view, request, check) -> hash(kinds, view, request, check)));
+                new QueryHandler<>(
+                        HashReplicatedRecordsRequest.getDefaultInstance(),
+                        (view, request, check) -> hash(kinds, view, request, check)));
     }
 
     private static QueryResult listLostChanges(StoreView view, ListLostChangesRequest request, Check check) {
@@ -59,13 +61,15 @@ public final class ReplicationQueries {
         return new QueryResult.Answered(page.build());
     }
 
-    private static QueryResult hash(KindCatalog kinds, StoreView view, HashReplicatedRecordsRequest request, Check check) {
+    private static QueryResult hash(
+            KindCatalog kinds, StoreView view, HashReplicatedRecordsRequest request, Check check) {
         check.that(
                 request.getToKey().isEmpty()
                         || Keys.compare(
                                         request.getFromKey().toByteArray(),
                                         request.getToKey().toByteArray())
-                                < 0, ReplicationErrors::invalidKeyRange);
+                                < 0,
+                ReplicationErrors::invalidKeyRange);
         // Finds the first local revision after the requested position (0 if it is not retained), to hash the state just
         // before that revision.
         long resumeRevision = check.isClean() ? RegionStates.resumeRevision(view, request.getPosition()) : 0;
@@ -77,7 +81,8 @@ public final class ReplicationQueries {
         return new QueryResult.Refused(ReplicationErrors.positionUnavailable(request));
     }
 
-    private static HashReplicatedRecordsResponse hash(KindCatalog kinds, StoreView view, HashReplicatedRecordsRequest request) {
+    private static HashReplicatedRecordsResponse hash(
+            KindCatalog kinds, StoreView view, HashReplicatedRecordsRequest request) {
         byte[] from = request.getFromKey().toByteArray();
         byte[] to = pageEnd(
                 view,

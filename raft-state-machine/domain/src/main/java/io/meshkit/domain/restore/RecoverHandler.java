@@ -62,8 +62,7 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
 
     @Override
     public void check(RecoverRequest request, Check check) {
-        check.that(
-                request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET, RestoreErrors::recoveryStepMissing);
+        check.that(request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET, RestoreErrors::recoveryStepMissing);
         // Rejects records of a kind that this version does not know.
         RestoreHandler.checkKnown(request.getLoad().getRecordsList(), check);
     }

@@ -13,10 +13,7 @@ final class RestoreErrors {
     // Recovering a quorum
 
     static ErrorDetail recoveryStepMissing() {
-        return Errors.invalid(
-                "begin",
-                "the recovery request has no step",
-                "Set one of load, begin or shardsAfter.");
+        return Errors.invalid("begin", "the recovery request has no step", "Set one of load, begin or shardsAfter.");
     }
 
     static ErrorDetail incompleteCopy() {
@@ -27,17 +24,17 @@ final class RestoreErrors {
 
     static ErrorDetail otherRegionsExist(Replication replication) {
         return Errors.precondition(
-                "the quorum is one of " + replication.getRegionsCount() + " regions, and another may have newer records or be the primary by now",
-                "If this region was the primary, promote another one. Then recover with --rejoin." + " If all other regions are lost, use --leave-replication, which creates an independent" + " quorum.");
+                "the quorum is one of " + replication.getRegionsCount()
+                        + " regions, and another may have newer records or be the primary by now",
+                "If this region was the primary, promote another one. Then recover with --rejoin."
+                        + " If all other regions are lost, use --leave-replication, which creates an independent"
+                        + " quorum.");
     }
 
     // Restoring a backup
 
     static ErrorDetail restoreStepMissing() {
-        return Errors.invalid(
-                "begin",
-                "the restore request has no step",
-                "Set one of begin, part or finish.");
+        return Errors.invalid("begin", "the restore request has no step", "Set one of begin, part or finish.");
     }
 
     static ErrorDetail unknownRecordKind() {
@@ -56,12 +53,15 @@ final class RestoreErrors {
     static ErrorDetail registryNotEmpty(long existingRecordCount) {
         return Errors.precondition(
                 "the registry is not empty: it holds " + existingRecordCount + " records",
-                "Restore into a new quorum. To replace the existing records instead, run:" + " omnirelay mesh backup restore --replace");
+                "Restore into a new quorum. To replace the existing records instead, run:"
+                        + " omnirelay mesh backup restore --replace");
     }
 
     static ErrorDetail restoreNotRunning(@Nullable RestoreRow runningRestore) {
         return Errors.precondition(
-                runningRestore == null ? "no restore is running" : "this restore was superseded by another restore, " + runningRestore.getId(),
+                runningRestore == null
+                        ? "no restore is running"
+                        : "this restore was superseded by another restore, " + runningRestore.getId(),
                 "Start the restore again.");
     }
 

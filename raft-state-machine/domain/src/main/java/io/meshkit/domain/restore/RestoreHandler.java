@@ -66,17 +66,19 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         check.required("restoreId", request.getRestoreId(), "Choose an id, and use it in every step of the restore.")
                 .text("restoreId", request.getRestoreId(), ID_BYTES_MAX)
                 .text("begin.command", request.getBegin().getCommand(), COMMAND_BYTES_MAX)
+                .that(request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET, RestoreErrors::restoreStepMissing)
                 .that(
-                        request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET, RestoreErrors::restoreStepMissing)
-                .that(
-                        request.getBegin().getRevision() >= 0, () -> Errors.negative("begin.revision", request.getBegin().getRevision()));
+                        request.getBegin().getRevision() >= 0,
+                        () -> Errors.negative(
+                                "begin.revision", request.getBegin().getRevision()));
         checkKnown(request.getPart().getRecordsList(), check);
     }
 
     static void checkKnown(List<RegistryRecord> records, Check check) {
         for (RegistryRecord record : records) {
             check.that(
-                    record.getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET, RestoreErrors::unknownRecordKind);
+                    record.getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
+                    RestoreErrors::unknownRecordKind);
         }
     }
 

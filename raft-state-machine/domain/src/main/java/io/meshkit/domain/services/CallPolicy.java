@@ -89,21 +89,27 @@ public final class CallPolicy {
     }
 
     static void check(Service service, Check check) {
-        check.that(
-                        !service.hasTimeout() || isValidTimeout(service.getTimeout()), ServiceErrors::invalidTimeout)
+        check.that(!service.hasTimeout() || isValidTimeout(service.getTimeout()), ServiceErrors::invalidTimeout)
                 .that(
-                        service.getRetries() >= 0 && service.getRetries() <= RETRIES_MAX, () -> Errors.outOfRange("service.retries", service.getRetries(), 0, RETRIES_MAX))
+                        service.getRetries() >= 0 && service.getRetries() <= RETRIES_MAX,
+                        () -> Errors.outOfRange("service.retries", service.getRetries(), 0, RETRIES_MAX))
                 .that(
-                        service.getRetryOnCount() == 0 || service.getRetries() > 0, () -> ServiceErrors.retriesDisabled("service.retryOn"))
+                        service.getRetryOnCount() == 0 || service.getRetries() > 0,
+                        () -> ServiceErrors.retriesDisabled("service.retryOn"))
                 .each(
                         "service.retryOn",
                         service.getRetryOnCount(),
                         i -> check.that(
-                                RETRY_CONDITIONS.contains(service.getRetryOn(i)), () -> Errors.unknownValue("service.retryOn[" + i + "]", "retry condition", service.getRetryOn(i), RETRY_CONDITIONS)))
+                                RETRY_CONDITIONS.contains(service.getRetryOn(i)),
+                                () -> Errors.unknownValue(
+                                        "service.retryOn[" + i + "]",
+                                        "retry condition",
+                                        service.getRetryOn(i),
+                                        RETRY_CONDITIONS)))
                 .that(
-                        !service.getTransport().equals("tcp") || !(service.hasTimeout() || service.getRetries() > 0), ServiceErrors::callPolicyForTcp)
-                .that(
-                        !service.getTransport().equals("http") || !service.hasTls(), ServiceErrors::tlsForHttp);
+                        !service.getTransport().equals("tcp") || !(service.hasTimeout() || service.getRetries() > 0),
+                        ServiceErrors::callPolicyForTcp)
+                .that(!service.getTransport().equals("http") || !service.hasTls(), ServiceErrors::tlsForHttp);
         checkTls(service.getTls(), check);
         checkLimits(service, check);
         checkHostHeader(service, check);
@@ -111,21 +117,23 @@ public final class CallPolicy {
 
     private static void checkLimits(Service service, Check check) {
         check.that(
-                        !service.hasConnectTimeout() || isValidTimeout(service.getConnectTimeout()), ServiceErrors::invalidConnectTimeout)
+                        !service.hasConnectTimeout() || isValidTimeout(service.getConnectTimeout()),
+                        ServiceErrors::invalidConnectTimeout)
                 .that(
-                        service.getMaxConcurrentCalls() >= 0, () -> Errors.negative("service.maxConcurrentCalls", service.getMaxConcurrentCalls()))
+                        service.getMaxConcurrentCalls() >= 0,
+                        () -> Errors.negative("service.maxConcurrentCalls", service.getMaxConcurrentCalls()))
                 .that(
-                        service.getMaxConcurrentRetries() >= 0, () -> Errors.negative("service.maxConcurrentRetries", service.getMaxConcurrentRetries()))
+                        service.getMaxConcurrentRetries() >= 0,
+                        () -> Errors.negative("service.maxConcurrentRetries", service.getMaxConcurrentRetries()))
                 .that(
-                        service.getMaxConcurrentRetries() == 0 || service.getRetries() > 0, () -> ServiceErrors.retriesDisabled("service.maxConcurrentRetries"));
+                        service.getMaxConcurrentRetries() == 0 || service.getRetries() > 0,
+                        () -> ServiceErrors.retriesDisabled("service.maxConcurrentRetries"));
     }
 
     private static void checkHostHeader(Service service, Check check) {
         String host = service.getHostHeader();
-        check.that(
-                        host.isEmpty() || HOST_HEADER.matcher(host).matches(), () -> ServiceErrors.invalidHostHeader(host))
-                .that(
-                        host.isEmpty() || !service.getTransport().equals("tcp"), ServiceErrors::hostHeaderForTcp);
+        check.that(host.isEmpty() || HOST_HEADER.matcher(host).matches(), () -> ServiceErrors.invalidHostHeader(host))
+                .that(host.isEmpty() || !service.getTransport().equals("tcp"), ServiceErrors::hostHeaderForTcp);
     }
 
     private static boolean isValidTimeout(Duration timeout) {
@@ -140,20 +148,25 @@ public final class CallPolicy {
     private static void checkTls(ServiceTls tls, Check check) {
         check.that(
                         tls.getServerName().isEmpty()
-                                || HOST_NAME.matcher(tls.getServerName()).matches(), () -> ServiceErrors.invalidServerName(tls))
+                                || HOST_NAME.matcher(tls.getServerName()).matches(),
+                        () -> ServiceErrors.invalidServerName(tls))
                 .texts("service.tls.subjectAltNames", tls.getSubjectAltNamesList())
                 .each(
                         "service.tls.subjectAltNames",
                         tls.getSubjectAltNamesCount(),
                         i -> check.that(
-                                ALT_NAME.matcher(tls.getSubjectAltNames(i)).matches(), () -> ServiceErrors.invalidSubjectAltName("service.tls.subjectAltNames[" + i + "]", tls.getSubjectAltNames(i))))
+                                ALT_NAME.matcher(tls.getSubjectAltNames(i)).matches(),
+                                () -> ServiceErrors.invalidSubjectAltName(
+                                        "service.tls.subjectAltNames[" + i + "]", tls.getSubjectAltNames(i))))
                 .text("service.tls.caFile", tls.getCaFile())
                 .that(
                         tls.getCaFile().isEmpty()
-                                || ABSOLUTE_PATH.matcher(tls.getCaFile()).matches(), () -> ServiceErrors.relativeCaFile(tls))
+                                || ABSOLUTE_PATH.matcher(tls.getCaFile()).matches(),
+                        () -> ServiceErrors.relativeCaFile(tls))
                 .that(
                         tls.getCaFile().isEmpty()
                                 || !tls.getServerName().isEmpty()
-                                || tls.getSubjectAltNamesCount() > 0, ServiceErrors::caFileWithoutName);
+                                || tls.getSubjectAltNamesCount() > 0,
+                        ServiceErrors::caFileWithoutName);
     }
 }

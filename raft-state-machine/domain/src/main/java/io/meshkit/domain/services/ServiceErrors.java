@@ -14,10 +14,7 @@ final class ServiceErrors {
     // Names
 
     static ErrorDetail reservedName(String field, String name) {
-        return Errors.invalid(
-                field,
-                "xDS reserves the name " + Check.quote(name),
-                "Choose another name.");
+        return Errors.invalid(field, "xDS reserves the name " + Check.quote(name), "Choose another name.");
     }
 
     static ErrorDetail invalidSubsetName(String field, String name) {
@@ -31,7 +28,8 @@ final class ServiceErrors {
         return Errors.of(
                 ErrorCode.NOT_FOUND,
                 "there is no service or peer role named " + Check.quote(name),
-                "Check the name, or register an instance." + " To list the services, an administrator can run: omnirelay mesh services status");
+                "Check the name, or register an instance."
+                        + " To list the services, an administrator can run: omnirelay mesh services status");
     }
 
     // Selecting peers
@@ -68,9 +66,7 @@ final class ServiceErrors {
 
     static ErrorDetail invalidTimeout() {
         return Errors.invalid(
-                "service.timeout",
-                "the timeout is out of range",
-                "Specify 1 ms to 1 day, or omit it for no limit.");
+                "service.timeout", "the timeout is out of range", "Specify 1 ms to 1 day, or omit it for no limit.");
     }
 
     static ErrorDetail retriesDisabled(String field) {
@@ -89,9 +85,7 @@ final class ServiceErrors {
 
     static ErrorDetail tlsForHttp() {
         return Errors.invalid(
-                "service.tls",
-                "TLS settings cannot be used with the transport http",
-                "Use the transport https.");
+                "service.tls", "TLS settings cannot be used with the transport http", "Use the transport https.");
     }
 
     static ErrorDetail invalidConnectTimeout() {
@@ -109,10 +103,7 @@ final class ServiceErrors {
     }
 
     static ErrorDetail hostHeaderForTcp() {
-        return Errors.invalid(
-                "service.hostHeader",
-                "a tcp service has no Host header",
-                "Omit the Host header.");
+        return Errors.invalid("service.hostHeader", "a tcp service has no Host header", "Omit the Host header.");
     }
 
     static ErrorDetail invalidServerName(ServiceTls tls) {
@@ -154,7 +145,8 @@ final class ServiceErrors {
     static ErrorDetail anyRoleNotConfirmed() {
         return Errors.invalid(
                 "service.role",
-                "the service selects peers only by their labels, so a credential that is limited to another role" + " could take its traffic",
+                "the service selects peers only by their labels, so a credential that is limited to another role"
+                        + " could take its traffic",
                 "Specify the role of its peers (--role), or confirm that any peer may join (--any-role, or anyRole).");
     }
 

@@ -51,7 +51,8 @@ public final class ServiceFindings {
         if (resolution.isNameTaken()) {
             findings.add(
                     ServiceFindingKind.SERVICE_FINDING_KIND_NAME_TAKEN,
-                    "DNS and Envoy's host routes ignore case, and resolve this name to another service;" + " to give this one a distinct name, run: omnirelay mesh services put NAME --role "
+                    "DNS and Envoy's host routes ignore case, and resolve this name to another service;"
+                            + " to give this one a distinct name, run: omnirelay mesh services put NAME --role "
                             + resolution.service().getName());
         }
         if (resolution.instances().isEmpty()) {

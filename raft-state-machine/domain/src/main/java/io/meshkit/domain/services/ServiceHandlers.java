@@ -65,23 +65,26 @@ public final class ServiceHandlers {
                 .that(
                         service.getRolesCount() == 0
                                 || (service.getRole().isEmpty()
-                                        && !service.getLabelSelector().isBlank()), ServiceErrors::invalidRoles)
-                .that(
-                        !service.getAnyRole() || ServiceRules.roles(service).isEmpty(), ServiceErrors::invalidAnyRole)
+                                        && !service.getLabelSelector().isBlank()),
+                        ServiceErrors::invalidRoles)
+                .that(!service.getAnyRole() || ServiceRules.roles(service).isEmpty(), ServiceErrors::invalidAnyRole)
                 .text("service.description", service.getDescription())
                 .optionalId("service.shardNamespace", service.getShardNamespace())
                 .knownOrUnset("service.locality", service.getLocality())
                 .that(
-                        service.getTransport().isEmpty() || ServiceSelector.TRANSPORTS.contains(service.getTransport()), () -> ServiceErrors.unsupportedTransport(service))
+                        service.getTransport().isEmpty() || ServiceSelector.TRANSPORTS.contains(service.getTransport()),
+                        () -> ServiceErrors.unsupportedTransport(service))
                 .that(
-                        service.getPort() >= 0 && service.getPort() <= PORT_MAX, () -> Errors.outOfRangeOrUnset("service.port", service.getPort(), PORT_MAX))
+                        service.getPort() >= 0 && service.getPort() <= PORT_MAX,
+                        () -> Errors.outOfRangeOrUnset("service.port", service.getPort(), PORT_MAX))
                 .each(
                         "service.subsets",
                         service.getSubsetsCount(),
                         i -> checkSubset("service.subsets[" + i + "]", service.getSubsets(i), names, check))
                 .that(
                         service.getSubsetsCount() == 0
-                                || service.getSubsetsList().stream().anyMatch(subset -> subset.getWeight() > 0), ServiceErrors::noWeightedSubset);
+                                || service.getSubsetsList().stream().anyMatch(subset -> subset.getWeight() > 0),
+                        ServiceErrors::noWeightedSubset);
         CallPolicy.check(service, check);
     }
 
@@ -89,9 +92,10 @@ public final class ServiceHandlers {
         ServiceNames.checkSubset(field + ".name", subset.getName(), check);
         LabelSelector.parse(field + ".labelSelector", subset.getLabelSelector(), check);
         check.text(field + ".meshVersion", subset.getMeshVersion())
+                .that(names.add(subset.getName()), () -> Errors.duplicate(field + ".name", "subset", subset.getName()))
                 .that(
-                        names.add(subset.getName()), () -> Errors.duplicate(field + ".name", "subset", subset.getName()))
-                .that(
-                        subset.getWeight() >= 0 && subset.getWeight() <= DomainLimits.SUBSET_WEIGHT_MAX, () -> Errors.outOfRange(field + ".weight", subset.getWeight(), 0, DomainLimits.SUBSET_WEIGHT_MAX));
+                        subset.getWeight() >= 0 && subset.getWeight() <= DomainLimits.SUBSET_WEIGHT_MAX,
+                        () -> Errors.outOfRange(
+                                field + ".weight", subset.getWeight(), 0, DomainLimits.SUBSET_WEIGHT_MAX));
     }
 }

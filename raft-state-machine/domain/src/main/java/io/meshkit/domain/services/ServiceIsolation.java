@@ -46,7 +46,9 @@ final class ServiceIsolation {
      * @param current the stored service record, or null if the request creates it
      */
     static @Nullable ErrorDetail check(CommandContext context, PutServiceRequest request, @Nullable Service current) {
-        return context.featureLevel() < DnsSpellings.LEVEL ? null : new ServiceIsolation(context, request).check(current);
+        return context.featureLevel() < DnsSpellings.LEVEL
+                ? null
+                : new ServiceIsolation(context, request).check(current);
     }
 
     private @Nullable ErrorDetail check(@Nullable Service current) {

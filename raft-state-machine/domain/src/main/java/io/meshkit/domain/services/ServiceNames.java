@@ -23,14 +23,11 @@ public final class ServiceNames {
     }
 
     static void checkRecord(String field, String name, Check check) {
-        check.id(field, name)
-                .that(
-                        ServiceRules.fitsXds(name), () -> ServiceErrors.reservedName(field, name));
+        check.id(field, name).that(ServiceRules.fitsXds(name), () -> ServiceErrors.reservedName(field, name));
     }
 
     static void checkSubset(String field, String name, Check check) {
-        check.that(
-                LABEL.matcher(name).matches(), () -> ServiceErrors.invalidSubsetName(field, name));
+        check.that(LABEL.matcher(name).matches(), () -> ServiceErrors.invalidSubsetName(field, name));
     }
 
     /** Returns the feature level at which all members accept the service's name in the command. */

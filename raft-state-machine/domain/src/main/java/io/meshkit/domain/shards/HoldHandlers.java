@@ -126,8 +126,7 @@ public final class HoldHandlers {
 
     private static void check(ClaimRequest claimRequest, Check check) {
         WorkerHandlers.check(claimRequest.namespace(), claimRequest.nodeId(), claimRequest.leaseId(), check);
-        check.that(
-                        claimRequest.leaseId() > 0, ShardErrors::leaseMissing)
+        check.that(claimRequest.leaseId() > 0, ShardErrors::leaseMissing)
                 .that(!claimRequest.shards().isEmpty(), () -> Errors.emptyList("shards"))
                 .atMost(
                         DomainLimits.SHARDS_PER_COMMAND_MAX,
@@ -141,7 +140,8 @@ public final class HoldHandlers {
             check.id(field + ".shardId", claim.getShardId())
                     .epoch(field + ".epoch", claim.getEpoch())
                     .that(
-                            seenShardIds.add(claim.getShardId()), () -> Errors.duplicate(field + ".shardId", "shard", claim.getShardId()));
+                            seenShardIds.add(claim.getShardId()),
+                            () -> Errors.duplicate(field + ".shardId", "shard", claim.getShardId()));
         }
     }
 

@@ -45,8 +45,7 @@ public final class ShardDiffs {
         long to = request.getToVersion() == 0 ? state.getRevision() : request.getToVersion();
         check.that(from >= 0, () -> Errors.negative("fromVersion", from))
                 .that(to >= 0, () -> Errors.negative("toVersion", to))
-                .that(
-                        to <= state.getRevision(), () -> ShardErrors.futureRevision(to, state))
+                .that(to <= state.getRevision(), () -> ShardErrors.futureRevision(to, state))
                 .that(from <= to, () -> Errors.reversedRevisions("fromVersion", from, to));
         Predicate<Shard> filter = ShardQueries.filter(filterOf(request), check);
         if (!check.isClean()) {

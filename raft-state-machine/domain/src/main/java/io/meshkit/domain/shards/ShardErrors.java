@@ -22,7 +22,8 @@ final class ShardErrors {
 
     static ErrorDetail stillHeld(Shard shard) {
         return Errors.precondition(
-                "shard " + shard.getNamespace() + "/" + shard.getShardId() + " is held by " + shard.getHolder().getNodeId(),
+                "shard " + shard.getNamespace() + "/" + shard.getShardId() + " is held by "
+                        + shard.getHolder().getNodeId(),
                 "Set its status to DISABLED, and delete it after the worker has released it.");
     }
 
@@ -35,52 +36,49 @@ final class ShardErrors {
     }
 
     static ErrorDetail peerNotFound(String field, String id) {
-        return Errors.missingReference(
-                field,
-                "peer",
-                id,
-                "Register the peer first.");
+        return Errors.missingReference(field, "peer", id, "Register the peer first.");
     }
 
     static ErrorDetail peerLeft(String id) {
         return Errors.precondition(
-                "peer " + id + " has left",
-                "Assign the shard to a peer that is ALIVE, or register this one again.");
+                "peer " + id + " has left", "Assign the shard to a peer that is ALIVE, or register this one again.");
     }
 
     static ErrorDetail peerQuarantined(String id) {
         return Errors.precondition(
-                "peer " + id + " is quarantined",
-                "Assign the shard to an ACTIVE peer, or unquarantine this one.");
+                "peer " + id + " is quarantined", "Assign the shard to an ACTIVE peer, or unquarantine this one.");
     }
 
     static ErrorDetail peerNotActive(Peer peer) {
         return Errors.precondition(
-                "peer " + peer.getId() + " cannot receive shards: it is " + peer.getAdminState().name().replace("PEER_ADMIN_STATE_", ""),
+                "peer " + peer.getId() + " cannot receive shards: it is "
+                        + peer.getAdminState().name().replace("PEER_ADMIN_STATE_", ""),
                 "Assign the shard to an ACTIVE peer, or uncordon or resume this one.");
     }
 
     static ErrorDetail quotaReached(String namespace, long shards, NamespaceQuota quota) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "namespace " + namespace + " has " + shards + " shards; " + (quota.getNamespace().equals(namespace) ? "its" : "the default") + " quota is " + quota.getShardsMax(),
-                "Delete shards that are no longer needed, or have an administrator run: omnirelay mesh quotas put " + namespace + " --shards-max N");
+                "namespace " + namespace + " has " + shards + " shards; "
+                        + (quota.getNamespace().equals(namespace) ? "its" : "the default") + " quota is "
+                        + quota.getShardsMax(),
+                "Delete shards that are no longer needed, or have an administrator run: omnirelay mesh quotas put "
+                        + namespace + " --shards-max N");
     }
 
     // Claims and fencing
 
     static ErrorDetail leaseMissing() {
         return Errors.invalid(
-                "leaseId",
-                "the worker's lease id is missing",
-                "Pass the lease id from the worker's registration.");
+                "leaseId", "the worker's lease id is missing", "Pass the lease id from the worker's registration.");
     }
 
     static ErrorDetail staleEpoch(MutationOptions options, @Nullable Shard shard) {
         return Errors.ofField(
                 ErrorCode.STALE_FENCING_TOKEN,
                 "options.fencingToken",
-                "fencing token " + options.getFencingToken() + " is not valid: shard " + options.getFencingShard() + " " + describeHolder(shard),
+                "fencing token " + options.getFencingToken() + " is not valid: shard " + options.getFencingShard() + " "
+                        + describeHolder(shard),
                 "Stop working on the shard, because this worker no longer holds it.");
     }
 
@@ -103,9 +101,12 @@ final class ShardErrors {
 
     static ErrorDetail changesCompacted(long from, StateRow state, long oldestRevision) {
         return RegistryException.detail(
-                ErrorCode.COMPACTED,
-                "some changes after revision " + from + " have been compacted",
-                "List the shards, and request the changes since that list's revision.").setCurrentRevision(state.getRevision()).setLowWatermarkRevision(oldestRevision).build();
+                        ErrorCode.COMPACTED,
+                        "some changes after revision " + from + " have been compacted",
+                        "List the shards, and request the changes since that list's revision.")
+                .setCurrentRevision(state.getRevision())
+                .setLowWatermarkRevision(oldestRevision)
+                .build();
     }
 
     // Simulations
@@ -121,7 +122,8 @@ final class ShardErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 "namespace",
-                "namespace " + request.getNamespace() + " has more than " + DomainLimits.SIMULATION_SHARDS_MAX + " shards, the limit for a simulation",
+                "namespace " + request.getNamespace() + " has more than " + DomainLimits.SIMULATION_SHARDS_MAX
+                        + " shards, the limit for a simulation",
                 "Simulate a smaller namespace.");
     }
 
@@ -129,7 +131,8 @@ final class ShardErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 "nodes",
-                "simulating " + shards + " shards on " + nodes + " nodes exceeds the limit of " + DomainLimits.SIMULATION_PAIRS_MAX + " combinations",
+                "simulating " + shards + " shards on " + nodes + " nodes exceeds the limit of "
+                        + DomainLimits.SIMULATION_PAIRS_MAX + " combinations",
                 "Specify fewer nodes.");
     }
 

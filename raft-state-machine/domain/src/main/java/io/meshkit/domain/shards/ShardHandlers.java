@@ -202,9 +202,7 @@ public final class ShardHandlers {
         }
         Peer peer = PEER.get(context.view(), PEER.ref(id));
         ErrorDetail error = checkEligible(field, id, peer, context.featureLevel());
-        return error == null || context.canRead(PEER.ref(id), peer)
-                ? error
-                : ShardErrors.peerNotEligible(field, id);
+        return error == null || context.canRead(PEER.ref(id), peer) ? error : ShardErrors.peerNotEligible(field, id);
     }
 
     private static @Nullable ErrorDetail checkEligible(String field, String id, @Nullable Peer peer, int featureLevel) {
@@ -224,8 +222,6 @@ public final class ShardHandlers {
     }
 
     private static @Nullable ErrorDetail checkPeerExists(CommandContext context, String field, String id) {
-        return id.isEmpty() || PEER.exists(context.view(), PEER.ref(id))
-                ? null
-                : ShardErrors.peerNotFound(field, id);
+        return id.isEmpty() || PEER.exists(context.view(), PEER.ref(id)) ? null : ShardErrors.peerNotFound(field, id);
     }
 }

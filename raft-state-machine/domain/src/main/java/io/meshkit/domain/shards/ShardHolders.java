@@ -81,8 +81,6 @@ public final class ShardHolders {
         if (shard == null || holder.getEpoch() != options.getFencingToken()) {
             return ShardErrors.staleEpoch(options, shard);
         }
-        return isHeld(view, shard)
-                ? null
-                : ShardErrors.holderLeaseExpired(holder, name);
+        return isHeld(view, shard) ? null : ShardErrors.holderLeaseExpired(holder, name);
     }
 }

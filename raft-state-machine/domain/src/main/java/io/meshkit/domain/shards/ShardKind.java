@@ -228,9 +228,7 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
             return null;
         }
         long shards = NamespaceCounts.shards(context.view(), namespace);
-        return shards < quota.getShardsMax()
-                ? null
-                : ShardErrors.quotaReached(namespace, shards, quota);
+        return shards < quota.getShardsMax() ? null : ShardErrors.quotaReached(namespace, shards, quota);
     }
 
     @Override

@@ -130,7 +130,9 @@ public final class ShardQueries {
 
     /** Appends the namespace to a key prefix, unless the namespace is empty. */
     public static byte[] withNamespace(byte[] prefix, String namespace) {
-        return namespace.isEmpty() ? prefix : Range.concat(prefix, ShardKind.namespacePrefix(namespace), RowKeys.TAG_BYTES);
+        return namespace.isEmpty()
+                ? prefix
+                : Range.concat(prefix, ShardKind.namespacePrefix(namespace), RowKeys.TAG_BYTES);
     }
 
     /** Returns the shard to which a row under one of the {@link #indexPrefixes} refers. */

@@ -50,15 +50,15 @@ public final class SimulationQueries {
         String strategyId = request.getStrategyId().isEmpty() ? PlacementStrategies.DEFAULT : request.getStrategyId();
         Optional<PlacementStrategy> strategy = PlacementStrategies.find(strategyId);
         check.that(
-                strategy.isPresent(), () -> Errors.unknownValue("strategyId", "strategy", strategyId, PlacementStrategies.ids()));
+                strategy.isPresent(),
+                () -> Errors.unknownValue("strategyId", "strategy", strategyId, PlacementStrategies.ids()));
         List<Candidate> candidates = request.getNodesCount() == 0
                 ? registeredCandidates(view, memory)
                 : requestedCandidates(request.getNodesList(), check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        check.that(
-                !candidates.isEmpty(), ShardErrors::noPeersToSimulate);
+        check.that(!candidates.isEmpty(), ShardErrors::noPeersToSimulate);
         // Limit the points on the consistent-hash ring. Nodes in the request are always checked, but registered peers
         // only if the ring strategy is used.
         if (request.getNodesCount() > 0 || strategyId.equals(PlacementStrategies.RING)) {
@@ -96,7 +96,8 @@ public final class SimulationQueries {
                     .text(field + ".region", node.getRegion())
                     .text(field + ".zone", node.getZone())
                     .that(
-                            ids.add(node.getNodeId()), () -> Errors.duplicate(field + ".nodeId", "node", node.getNodeId()));
+                            ids.add(node.getNodeId()),
+                            () -> Errors.duplicate(field + ".nodeId", "node", node.getNodeId()));
             candidates.add(new Candidate(node.getNodeId(), weight, node.getRegion(), node.getZone()));
         }
         candidates.sort(Comparator.comparing(Candidate::id));

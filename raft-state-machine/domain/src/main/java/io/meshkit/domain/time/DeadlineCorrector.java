@@ -2,9 +2,9 @@ package io.meshkit.domain.time;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.access.TokenKind;
 import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Dedupe;
 import io.meshkit.domain.kernel.LeasePauses;

@@ -61,7 +61,11 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
             Message operation = withTransactionOptions(options, request.getOperations(i));
             if (operation == null) {
                 check.fail(withOperationIndex(
-                        i, Errors.invalid("", "the operation is empty or of an unknown type", "Specify a mutation of one record.")));
+                        i,
+                        Errors.invalid(
+                                "",
+                                "the operation is empty or of an unknown type",
+                                "Specify a mutation of one record.")));
                 return;
             }
             Check operationCheck = new Check().options(Requests.options(operation));

@@ -105,7 +105,8 @@ public final class UpkeepHandlers {
 
     private static void check(CompactJournalRequest request, Check check) {
         check.that(
-                request.getKeepFromRevision() > 0, () -> Errors.notPositive("keepFromRevision", request.getKeepFromRevision()));
+                request.getKeepFromRevision() > 0,
+                () -> Errors.notPositive("keepFromRevision", request.getKeepFromRevision()));
     }
 
     private static void check(RaiseFeatureLevelRequest request, Check check) {

@@ -71,7 +71,8 @@ public final class StorageCharges {
     }
 
     /** Stages the charges. Returns an error if the command must be refused, otherwise null. */
-    @Nullable ErrorDetail charge() {
+    @Nullable
+    ErrorDetail charge() {
         String rpc = Requests.rpcName(context.command());
         boolean isRelease = NEVER_REFUSED.contains(rpc)
                 || (!changes.isEmpty() && changes.stream().allMatch(StorageCharges::isRelease));
@@ -147,7 +148,8 @@ public final class StorageCharges {
                 ErrorCode.LIMIT_EXCEEDED,
                 "the records of " + context.principal() + " would take " + total + " bytes, and the limit is "
                         + limits.recordBytesMax(),
-                "Delete or shrink some of them, or have an administrator raise" + " limits.principal-record-bytes-max.");
+                "Delete or shrink some of them, or have an administrator raise"
+                        + " limits.principal-record-bytes-max.");
     }
 
     /** A config document of the same size still adds a version. */
@@ -166,7 +168,8 @@ public final class StorageCharges {
                         context.principal() + " has recently added " + usage
                                 + " bytes to the journal, this change needs " + entryBytes + " more, and the limit is "
                                 + limits.journalBytesPerHour() + " per hour",
-                        "Change records less often, or have an administrator raise" + " limits.principal-journal-bytes-per-hour.")
+                        "Change records less often, or have an administrator raise"
+                                + " limits.principal-journal-bytes-per-hour.")
                 .setRetryDelay(Times.duration(RETRY_SLACK_MS + journal.msToDrain(usage + entryBytes - bytesMax)))
                 .build();
     }

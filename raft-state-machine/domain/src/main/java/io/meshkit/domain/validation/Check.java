@@ -71,9 +71,7 @@ public final class Check {
 
     /** Fails with LIMIT_EXCEEDED if the value is greater. */
     public Check atMost(long max, long value, String field, String unit) {
-        return value <= max
-                ? this
-                : fail(Errors.tooLarge(field, value, unit, max));
+        return value <= max ? this : fail(Errors.tooLarge(field, value, unit, max));
     }
 
     /** Checks a required record id. */
@@ -81,9 +79,7 @@ public final class Check {
         if (value.isEmpty()) {
             return fail(Errors.missing(field, Errors.ID_HINT));
         }
-        return isId(value)
-                ? this
-                : fail(Errors.invalidId(field, value));
+        return isId(value) ? this : fail(Errors.invalidId(field, value));
     }
 
     /** Checks a record id that may be empty. */
@@ -138,7 +134,8 @@ public final class Check {
     /** Checks that the transport is one of {@code transports}, and that the address is {@code host:port}. */
     public Check endpoint(String field, List<String> transports, String transport, String address) {
         that(
-                transports.contains(transport), () -> Errors.unknownValue(field + ".transport", "transport", transport, transports));
+                transports.contains(transport),
+                () -> Errors.unknownValue(field + ".transport", "transport", transport, transports));
         var matcher = ADDRESS.matcher(address);
         boolean valid = matcher.matches()
                 && Integer.parseInt(matcher.group(1)) >= 1
@@ -172,14 +169,12 @@ public final class Check {
 
     /** Checks the size of a secret's SHA-256 hash; secrets are hashed before they enter the log. */
     public Check secretSha256(ByteString hash) {
-        return that(
-                hash.size() == SHA256_BYTES, () -> Errors.invalidGeneratedHash("secretSha256", hash));
+        return that(hash.size() == SHA256_BYTES, () -> Errors.invalidGeneratedHash("secretSha256", hash));
     }
 
     /** Checks for an enum value that this version knows, other than the unspecified one. */
     public Check known(String field, ProtocolMessageEnum value) {
-        return that(
-                isKnown(value) && value.getNumber() != 0, () -> Errors.missingEnumValue(field, value));
+        return that(isKnown(value) && value.getNumber() != 0, () -> Errors.missingEnumValue(field, value));
     }
 
     /** Checks for an enum value that this version knows, or the unspecified one. */
@@ -226,19 +221,18 @@ public final class Check {
     /** Checks the options that every mutation has. */
     public Check options(MutationOptions options) {
         that(
-                options.getRequestId().isEmpty() || isRequestId(options.getRequestId()), () -> Errors.invalidRequestId(options));
+                options.getRequestId().isEmpty() || isRequestId(options.getRequestId()),
+                () -> Errors.invalidRequestId(options));
         bytesAtMost(DomainLimits.REASON_BYTES_MAX, options.getReason(), "options.reason", "bytes");
         text("options.changeTicket", options.getChangeTicket(), DomainLimits.CHANGE_TICKET_BYTES_MAX);
-        that(
-                isCondition(options.getIfMatch()), () -> Errors.invalidIfMatch(options));
-        that(
-                isCondition(options.getIfNoneMatch()), () -> Errors.invalidIfNoneMatch(options));
+        that(isCondition(options.getIfMatch()), () -> Errors.invalidIfMatch(options));
+        that(isCondition(options.getIfNoneMatch()), () -> Errors.invalidIfNoneMatch(options));
         checkFencing(options);
         optionalId("options.approvalId", options.getApprovalId());
-        that(
-                !options.getRequestApproval() || options.getApprovalId().isEmpty(), Errors::approvalRequestedAndUsed);
+        that(!options.getRequestApproval() || options.getApprovalId().isEmpty(), Errors::approvalRequestedAndUsed);
         return that(
-                options.getExpectedVersion() >= 0, () -> Errors.negative("options.expectedVersion", options.getExpectedVersion()));
+                options.getExpectedVersion() >= 0,
+                () -> Errors.negative("options.expectedVersion", options.getExpectedVersion()));
     }
 
     /**
@@ -249,12 +243,13 @@ public final class Check {
         String shard = options.getFencingShard();
         int slash = shard.indexOf('/');
         that(
-                shard.isEmpty() || (slash > 0 && isId(shard.substring(0, slash)) && isId(shard.substring(slash + 1))), () -> Errors.invalidFencingShard(shard));
-        that(
-                shard.isEmpty() || options.getFencingScope().isEmpty(), Errors::twoFencingSources);
+                shard.isEmpty() || (slash > 0 && isId(shard.substring(0, slash)) && isId(shard.substring(slash + 1))),
+                () -> Errors.invalidFencingShard(shard));
+        that(shard.isEmpty() || options.getFencingScope().isEmpty(), Errors::twoFencingSources);
         that(
                 options.getFencingToken() >= 0
-                        && (options.getFencingScope().isEmpty() && shard.isEmpty()) == (options.getFencingToken() == 0), () -> Errors.invalidFencingToken(options, shard));
+                        && (options.getFencingScope().isEmpty() && shard.isEmpty()) == (options.getFencingToken() == 0),
+                () -> Errors.invalidFencingToken(options, shard));
     }
 
     public Check principal(String principal) {
@@ -279,7 +274,9 @@ public final class Check {
         duration(field, value);
         long ms = value.getSeconds() * 1000 + value.getNanos() / 1_000_000;
         return that(
-                !isClean() || (ms >= DomainLimits.LEASE_TTL_MS_MIN && ms <= DomainLimits.LEASE_TTL_MS_MAX), () -> Errors.durationOutOfRange(field, ms, DomainLimits.LEASE_TTL_MS_MIN, DomainLimits.LEASE_TTL_MS_MAX));
+                !isClean() || (ms >= DomainLimits.LEASE_TTL_MS_MIN && ms <= DomainLimits.LEASE_TTL_MS_MAX),
+                () -> Errors.durationOutOfRange(
+                        field, ms, DomainLimits.LEASE_TTL_MS_MIN, DomainLimits.LEASE_TTL_MS_MAX));
     }
 
     /** Checks a lease id that may be 0. */

@@ -39,7 +39,9 @@ public final class Errors {
 
     public static ErrorDetail notFound(String kind, String name) {
         return of(
-                ErrorCode.NOT_FOUND, kind + " " + name + " does not exist", "List the " + plural(kind) + " to see which exist.");
+                ErrorCode.NOT_FOUND,
+                kind + " " + name + " does not exist",
+                "List the " + plural(kind) + " to see which exist.");
     }
 
     public static String plural(String kind) {
@@ -95,24 +97,15 @@ public final class Errors {
     }
 
     public static ErrorDetail negative(String field, long value) {
-        return invalid(
-                field,
-                field + " is " + value + ", but must not be negative",
-                "Specify 0 or a positive value.");
+        return invalid(field, field + " is " + value + ", but must not be negative", "Specify 0 or a positive value.");
     }
 
     public static ErrorDetail notPositive(String field, long value) {
-        return invalid(
-                field,
-                field + " is " + value + ", but must be positive",
-                "Specify a value of at least 1.");
+        return invalid(field, field + " is " + value + ", but must be positive", "Specify a value of at least 1.");
     }
 
     public static ErrorDetail emptyList(String field) {
-        return invalid(
-                field,
-                "the list of " + field + " is empty",
-                "Specify at least one entry.");
+        return invalid(field, "the list of " + field + " is empty", "Specify at least one entry.");
     }
 
     public static ErrorDetail duplicate(String field, String noun, String value) {
@@ -124,9 +117,7 @@ public final class Errors {
 
     public static ErrorDetail unknownValue(String field, String noun, String value, Collection<String> allowed) {
         return invalid(
-                field,
-                "unknown " + noun + " " + Check.quote(value),
-                "Use one of: " + String.join(", ", allowed) + ".");
+                field, "unknown " + noun + " " + Check.quote(value), "Use one of: " + String.join(", ", allowed) + ".");
     }
 
     public static ErrorDetail reversedRevisions(String field, long from, long to) {
@@ -154,24 +145,15 @@ public final class Errors {
     }
 
     static ErrorDetail invalidId(String field, String value) {
-        return invalid(
-                field,
-                field + " is not a valid id: " + Check.quote(value),
-                ID_HINT);
+        return invalid(field, field + " is not a valid id: " + Check.quote(value), ID_HINT);
     }
 
     static ErrorDetail missing(String field, String hint) {
-        return invalid(
-                field,
-                field + " is missing",
-                hint);
+        return invalid(field, field + " is missing", hint);
     }
 
     static ErrorDetail controlCharacter(String field) {
-        return invalid(
-                field,
-                field + " contains a control character",
-                "Use only printable characters.");
+        return invalid(field, field + " contains a control character", "Use only printable characters.");
     }
 
     static ErrorDetail invalidAddress(String field, String address) {
@@ -185,14 +167,12 @@ public final class Errors {
         return invalid(
                 field,
                 field + " is " + value + ", which is out of range",
-                "Specify a finite number " + (max == Double.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max) + ".");
+                "Specify a finite number "
+                        + (max == Double.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max) + ".");
     }
 
     static ErrorDetail invalidDuration(String field) {
-        return invalid(
-                field,
-                field + " is negative or not a valid duration",
-                "Specify a duration such as 5s.");
+        return invalid(field, field + " is negative or not a valid duration", "Specify a duration such as 5s.");
     }
 
     static ErrorDetail durationOutOfRange(String field, long ms, long minMs, long maxMs) {
@@ -203,17 +183,11 @@ public final class Errors {
     }
 
     static ErrorDetail missingEnumValue(String field, ProtocolMessageEnum value) {
-        return invalid(
-                field,
-                field + " is missing or unknown",
-                "Use one of: " + enumNames(value) + ".");
+        return invalid(field, field + " is missing or unknown", "Use one of: " + enumNames(value) + ".");
     }
 
     static ErrorDetail unknownEnumValue(String field, ProtocolMessageEnum value) {
-        return invalid(
-                field,
-                field + " has an unknown value",
-                "Omit it, or use one of: " + enumNames(value) + ".");
+        return invalid(field, field + " has an unknown value", "Omit it, or use one of: " + enumNames(value) + ".");
     }
 
     static ErrorDetail invalidLabelKey(String field, String key) {
@@ -253,9 +227,7 @@ public final class Errors {
 
     static ErrorDetail invalidFencingShard(String shard) {
         return invalid(
-                "options.fencingShard",
-                "invalid shard name " + Check.quote(shard),
-                "Use the form NAMESPACE/SHARD_ID.");
+                "options.fencingShard", "invalid shard name " + Check.quote(shard), "Use the form NAMESPACE/SHARD_ID.");
     }
 
     static ErrorDetail twoFencingSources() {
@@ -268,8 +240,13 @@ public final class Errors {
     static ErrorDetail invalidFencingToken(MutationOptions options, String shard) {
         return invalid(
                 "options.fencingToken",
-                "fencing requires both a positive token and a scope or shard, but got token " + options.getFencingToken() + " with " + (shard.isEmpty() ? "scope " + Check.quote(options.getFencingScope()) : "shard " + Check.quote(shard)),
-                "Specify an election's scope with its fencing token, or a shard with its holder's epoch," + " or omit both.");
+                "fencing requires both a positive token and a scope or shard, but got token "
+                        + options.getFencingToken() + " with "
+                        + (shard.isEmpty()
+                                ? "scope " + Check.quote(options.getFencingScope())
+                                : "shard " + Check.quote(shard)),
+                "Specify an election's scope with its fencing token, or a shard with its holder's epoch,"
+                        + " or omit both.");
     }
 
     // Partial updates
@@ -291,7 +268,8 @@ public final class Errors {
     static ErrorDetail pathNotMergeable(String path, Descriptor record, List<String> allowedFields) {
         return invalid(
                 "mergePaths",
-                "the path " + Check.quote(path) + " of a " + record.getName().toLowerCase(Locale.ROOT) + " cannot be merged",
+                "the path " + Check.quote(path) + " of a " + record.getName().toLowerCase(Locale.ROOT)
+                        + " cannot be merged",
                 "Specify a path inside one of these fields: " + String.join(", ", allowedFields) + ".");
     }
 
@@ -301,7 +279,8 @@ public final class Errors {
         return invalid(
                 field,
                 "invalid label selector term " + Check.quote(text),
-                "Use key=value, key!=value, key, !key, key in (a,b) or key notin (a,b), and separate" + " terms with commas.");
+                "Use key=value, key!=value, key, !key, key in (a,b) or key notin (a,b), and separate"
+                        + " terms with commas.");
     }
 
     static ErrorDetail selectorTermWithoutValues(String field, String text) {

@@ -14,11 +14,9 @@ public final class FieldMasks {
 
     /** Checks that the mask is not empty and has only allowed paths. {@code record} names the kind in errors. */
     public static void check(Check check, String record, FieldMask mask, List<String> allowedPaths) {
-        check.that(
-                mask.getPathsCount() > 0, () -> Errors.emptyUpdateMask(record, allowedPaths));
+        check.that(mask.getPathsCount() > 0, () -> Errors.emptyUpdateMask(record, allowedPaths));
         for (String path : mask.getPathsList()) {
-            check.that(
-                    allowedPaths.contains(path), () -> Errors.fieldNotUpdatable(path, record, allowedPaths));
+            check.that(allowedPaths.contains(path), () -> Errors.fieldNotUpdatable(path, record, allowedPaths));
         }
     }
 

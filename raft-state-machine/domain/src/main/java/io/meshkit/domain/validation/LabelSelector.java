@@ -18,7 +18,6 @@ public final class LabelSelector {
     /** Matches everything. */
     public static final LabelSelector ALL = new LabelSelector(List.of());
 
-
     private final List<Term> terms;
 
     private LabelSelector(List<Term> terms) {

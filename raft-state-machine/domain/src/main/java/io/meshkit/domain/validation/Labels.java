@@ -22,8 +22,7 @@ public final class Labels {
         check.labels(setField, labelsToSet);
         for (String key : keysToRemove) {
             check.labelKey(removeField, key)
-                    .that(
-                            !labelsToSet.containsKey(key), () -> Errors.labelSetAndRemoved(removeField, key));
+                    .that(!labelsToSet.containsKey(key), () -> Errors.labelSetAndRemoved(removeField, key));
         }
     }
 

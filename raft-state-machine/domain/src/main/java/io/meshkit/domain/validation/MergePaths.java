@@ -26,7 +26,8 @@ public final class MergePaths {
             check.that(
                     path.isEmpty()
                             || (allowedFields.stream().anyMatch(field -> path.startsWith(field + "."))
-                                    && exists(record, path)), () -> Errors.pathNotMergeable(path, record, allowedFields));
+                                    && exists(record, path)),
+                    () -> Errors.pathNotMergeable(path, record, allowedFields));
         }
     }
 

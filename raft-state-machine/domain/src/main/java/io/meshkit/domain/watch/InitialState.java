@@ -95,9 +95,12 @@ public final class InitialState {
             TreeSet<byte[]> keys = new TreeSet<>(Keys::compare);
             for (byte[] prefix : indexRanges.prefixes()) {
                 // An index key is the prefix followed by the record's key without its one-byte kind tag.
-                Range range = Range.prefix(Tables.INDEX, Range.concat(prefix, indexRanges.recordPrefix(), RowKeys.TAG_BYTES));
-                try (Cursor cursor =
-                        (afterKey.length == 0 ? range : range.after(Range.concat(prefix, afterKey, RowKeys.TAG_BYTES))).scan(view)) {
+                Range range =
+                        Range.prefix(Tables.INDEX, Range.concat(prefix, indexRanges.recordPrefix(), RowKeys.TAG_BYTES));
+                try (Cursor cursor = (afterKey.length == 0
+                                ? range
+                                : range.after(Range.concat(prefix, afterKey, RowKeys.TAG_BYTES)))
+                        .scan(view)) {
                     // Read one key more than a piece can hold, to detect that another piece follows.
                     for (int i = 0; i <= PIECE_ROWS && cursor.next(); i++) {
                         keys.add(Range.concat(tag, cursor.key(), prefix.length));

@@ -198,7 +198,8 @@ public final class WatchFilter {
                         "kinds",
                         request.getKindsCount(),
                         i -> check.that(
-                                RecordKinds.names().contains(request.getKinds(i)), () -> Errors.unknownValue("kinds", "kind", request.getKinds(i), RecordKinds.names())))
+                                RecordKinds.names().contains(request.getKinds(i)),
+                                () -> Errors.unknownValue("kinds", "kind", request.getKinds(i), RecordKinds.names())))
                 .text("name", request.getName(), 2 * DomainLimits.ID_MAX + 1)
                 .that(
                         request.getName().isEmpty() || request.getKindsCount() == 1,

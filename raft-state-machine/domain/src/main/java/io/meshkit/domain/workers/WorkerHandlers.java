@@ -107,7 +107,11 @@ public final class WorkerHandlers {
                     "worker",
                     WORKER.refOf(current).name(),
                     current.getMeta().getModRevision(),
-                    "Another process is registered under this node id, with lease " + current.getLease().getId() + ". If it has stopped, retry after its lease expires in at most " + Times.ms(current.getLease().getTtl()) + " ms. Otherwise, give each process its own node id."));
+                    "Another process is registered under this node id, with lease "
+                            + current.getLease().getId()
+                            + ". If it has stopped, retry after its lease expires in at most "
+                            + Times.ms(current.getLease().getTtl())
+                            + " ms. Otherwise, give each process its own node id."));
         }
         if (!PeerKind.PEER.exists(context.view(), PeerKind.PEER.ref(requestedWorker.getNodeId()))) {
             return Decision.refuse(Errors.missingReference(

@@ -1,5 +1,4 @@
 package io.meshkit.domain.access;
-import io.meshkit.domain.rpc.RpcRule;
 
 import static io.meshkit.domain.Registry.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.meshkit.domain.Registry;
 import io.meshkit.domain.ShardFleet;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Requests;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.ActionPolicy;

@@ -290,7 +290,8 @@ class ReferenceAuthorizerTest {
                             options.setRequestId("f").setFencingScope("theirs").setFencingToken(99));
 
             Teams.must(registry, TEAM, assign);
-            assertThat(registry.mutate(ROOT, fenced).error().getMessage()).contains("token 99 is not valid", "current token is 2");
+            assertThat(registry.mutate(ROOT, fenced).error().getMessage())
+                    .contains("token 99 is not valid", "current token is 2");
             for (int attempt = 0; attempt < 2; attempt++) {
                 Registry.Answer answer = registry.mutate(TEAM, fenced);
                 assertThat(answer.code()).isEqualTo(ErrorCode.STALE_FENCING_TOKEN);

@@ -98,7 +98,8 @@ class StrictAccessTest {
         assertThat(code(operator, Make.patch("app", "{\"a\": 1}"))).isNull();
 
         assertThat(error(operator, Make.patch(POLICY, "{\"a\": 1}")).getMessage())
-                .isEqualTo("op may not use PatchConfig on config transport-policy, which configures the registry itself");
+                .isEqualTo(
+                        "op may not use PatchConfig on config transport-policy, which configures the registry itself");
         assertThat(code(ROOT, Make.patch(POLICY, "{\"a\": 1}"))).isNull();
         for (Message change : List.of(
                 Make.patch(POLICY, "{\"a\": 2}"),
@@ -236,7 +237,8 @@ class StrictAccessTest {
 
         assertThat(code(colleague, approve)).isNull();
         assertThat(error(asking, cordon).getMessage())
-                .isEqualTo("policy p requires the approval of another user from sre, and " + id + " has 0 of 1 approvals");
+                .isEqualTo(
+                        "policy p requires the approval of another user from sre, and " + id + " has 0 of 1 approvals");
         assertThat(code(sre, approve)).isNull();
         assertThat(code(asking, cordon)).isNull();
     }
@@ -296,8 +298,7 @@ class StrictAccessTest {
         assertThat(until()).isEqualTo(AdminAccess.NEVER_EXPIRES);
         bind("ann");
         assertThat(error(ROOT, revoke(certificate)).getMessage())
-                .isEqualTo("without binding " + certificate
-                        + ", no administrator would have a valid credential");
+                .isEqualTo("without binding " + certificate + ", no administrator would have a valid credential");
 
         registry.mutate(ROOT, token("t-5s", "ann", 5_000));
         assertThat(error(ROOT, revoke(certificate)).getMessage())
@@ -402,7 +403,8 @@ class StrictAccessTest {
 
         assertThat(grant(ended).error().getMessage()).contains("2023-11-14T22:13:20Z is in the past");
         assertThat(grant(unknown).error().getHint()).startsWith("Did you mean eu?");
-        assertThat(grant(both).error().getMessage()).startsWith("the binding would match no record, because it combines limits");
+        assertThat(grant(both).error().getMessage())
+                .startsWith("the binding would match no record, because it combines limits");
 
         for (Binding.Builder binding : List.of(ended, unknown, both)) {
             GrantAccessRequest forced = GrantAccessRequest.newBuilder()

@@ -70,10 +70,7 @@ class RenewCertificateTest {
                 .build());
         Caller bearer = new Caller(
                 "join/j",
-                Credential.newBuilder()
-                        .setMethod(Caller.JOIN_METHOD)
-                        .setId("j")
-                        .build());
+                Credential.newBuilder().setMethod(Caller.JOIN_METHOD).setId("j").build());
         return registry.mutate(
                         bearer,
                         JoinRequest.newBuilder()

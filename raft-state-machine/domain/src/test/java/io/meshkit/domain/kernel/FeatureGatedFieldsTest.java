@@ -1,5 +1,4 @@
 package io.meshkit.domain.kernel;
-import io.meshkit.domain.FeatureGatedFields;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,7 @@ import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import io.meshkit.domain.FeatureGatedFields;
 import io.meshkit.options.Annotations;
 import java.util.List;
 import org.junit.jupiter.api.Test;

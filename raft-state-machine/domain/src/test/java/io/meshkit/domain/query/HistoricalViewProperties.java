@@ -72,7 +72,9 @@ class HistoricalViewProperties {
                 seen.computeIfAbsent(StateMeta.revision(registry.store), unused -> registry.store.snapshot());
             }
             seen.forEach((revision, then) -> {
-                StoreView past = ((HistoricalView.Result.View) HistoricalView.at(RecordKinds.CATALOG, registry.store, revision)).view();
+                StoreView past = ((HistoricalView.Result.View)
+                                HistoricalView.at(RecordKinds.CATALOG, registry.store, revision))
+                        .view();
                 assertThat(StateMeta.revision(past)).isEqualTo(revision);
                 for (Table table : SHOWN) {
                     assertThat(rows(past, table, false)).as(table.name()).isEqualTo(rows(then, table, false));
@@ -111,7 +113,8 @@ class HistoricalViewProperties {
     private static StoreView selectionAt(StoreView view, long revision, WatchFilter filter) {
         LongPredicate concerns = later -> Journal.get(view, later).getChangesList().stream()
                 .anyMatch(change -> filter.eventOf(change) != WatchEventType.WATCH_EVENT_TYPE_UNSPECIFIED);
-        return ((HistoricalView.Result.View) HistoricalView.selectionAt(RecordKinds.CATALOG, view, revision, concerns)).view();
+        return ((HistoricalView.Result.View) HistoricalView.selectionAt(RecordKinds.CATALOG, view, revision, concerns))
+                .view();
     }
 
     private static List<RegistryRecord> records(StoreView view, WatchFilter filter) {

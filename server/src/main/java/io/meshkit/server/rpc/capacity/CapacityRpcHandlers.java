@@ -1,8 +1,8 @@
 package io.meshkit.server.rpc.capacity;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.RecordKinds;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.usage.UsageReport;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.Replica;

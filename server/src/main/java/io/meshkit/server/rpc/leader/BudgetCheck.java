@@ -1,7 +1,5 @@
 package io.meshkit.server.rpc.leader;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.domain.CommandHandlers;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
@@ -9,7 +7,7 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Outcomes;
-import io.meshkit.domain.outcomes.RecordReferences;
+import io.meshkit.domain.kernel.RecordReferences;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -120,7 +118,8 @@ public final class BudgetCheck {
             return Optional.empty();
         }
         return Optional.of(CommandOutcome.newBuilder()
-                .setRejection(LeaderErrors.storedResponsesExceeded(principal, STORED_BYTES_MAX, HOUR_MS - nowMs % HOUR_MS))
+                .setRejection(
+                        LeaderErrors.storedResponsesExceeded(principal, STORED_BYTES_MAX, HOUR_MS - nowMs % HOUR_MS))
                 .build());
     }
 }

@@ -1,4 +1,5 @@
 package io.meshkit.server.rpc.leader;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.rpc.waiting.Waits;
@@ -10,25 +11,27 @@ final class LeaderErrors {
 
     static RegistryException leaderChanged() {
         return RegistryException.of(
-                ErrorCode.LEADERSHIP_LOST,
-                "the leader changed while the request was in progress",
-                Waits.RETRY_HINT);
+                ErrorCode.LEADERSHIP_LOST, "the leader changed while the request was in progress", Waits.RETRY_HINT);
     }
 
     static RegistryException noLeader() {
         return new RegistryException(RegistryException.detail(
-                ErrorCode.NO_LEADER,
-                "no leader is known",
-                "Check that a majority of the members are running and can reach each other:"
-                        + " omnirelay quorum status")
+                        ErrorCode.NO_LEADER,
+                        "no leader is known",
+                        "Check that a majority of the members are running and can reach each other:"
+                                + " omnirelay quorum status")
                 .setRetryDelay(RegistryException.millis(500))
                 .build());
     }
 
     static ErrorDetail storedResponsesExceeded(String principal, long bytesMax, long retryMs) {
-        return RegistryException.detail(ErrorCode.OVERLOADED, 
-                principal + " has exceeded its hourly limit of " + bytesMax + " bytes for responses that are stored to deduplicate retries",
-                "Stop repeating mutations that change nothing. To store the responses more compactly,"
-                        + " run: omnirelay quorum upgrade finalize").setRetryDelay(RegistryException.millis(retryMs)).build();
+        return RegistryException.detail(
+                        ErrorCode.OVERLOADED,
+                        principal + " has exceeded its hourly limit of " + bytesMax
+                                + " bytes for responses that are stored to deduplicate retries",
+                        "Stop repeating mutations that change nothing. To store the responses more compactly,"
+                                + " run: omnirelay quorum upgrade finalize")
+                .setRetryDelay(RegistryException.millis(retryMs))
+                .build();
     }
 }

@@ -3,8 +3,8 @@ package io.meshkit.server.rpc.status;
 import io.grpc.Context;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.Replica;
-import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.rpc.leader.ReadBarrier;
 import io.meshkit.server.rpc.waiting.Deadline;
@@ -92,9 +92,10 @@ public final class Readiness {
         Optional<String> problem = diskProblem();
         if (problem.isPresent()) {
             throw RegistryException.of(
-                ErrorCode.NO_QUORUM,
-                problem.get(),
-                (replica.membership().voters().size() > 1 ? "Use another node. " : "") + "For details, run: omnirelay quorum status");
+                    ErrorCode.NO_QUORUM,
+                    problem.get(),
+                    (replica.membership().voters().size() > 1 ? "Use another node. " : "")
+                            + "For details, run: omnirelay quorum status");
         }
         if (draining) {
             throw refusal(ErrorCode.NO_QUORUM, "this node is stopping");

@@ -44,8 +44,7 @@ final class InvalidValueException extends RuntimeException {
             return invalid(problem, "Set nanos to the fraction of a second, from 0 to 999999999.");
         }
         if (seconds < 0) {
-            return invalid(
-                    problem, "Specify seconds since 1970 for a time in the years 1 to 9999, or omit the field.");
+            return invalid(problem, "Specify seconds since 1970 for a time in the years 1 to 9999, or omit the field.");
         }
         // Guess from the magnitude which unit the client used by mistake.
         String unit = seconds < 1e14 ? "milliseconds" : seconds < 1e17 ? "microseconds" : "nanoseconds";
@@ -72,7 +71,9 @@ final class InvalidValueException extends RuntimeException {
     }
 
     static InvalidValueException notFinite(double number) {
-        return invalid("contains the non-finite number " + number, "JSON supports only finite numbers. Send the value as a string.");
+        return invalid(
+                "contains the non-finite number " + number,
+                "JSON supports only finite numbers. Send the value as a string.");
     }
 
     /** For a {@code google.protobuf.Value} that has none of its fields set. */

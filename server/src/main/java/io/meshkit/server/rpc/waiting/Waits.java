@@ -40,7 +40,10 @@ public final class Waits {
         } catch (TimeoutException e) {
             throw deadlineExceeded("the request did not complete within its deadline");
         } catch (CancellationException e) {
-            throw deadlineExceeded(deadline.passed() ? "the request did not complete within its deadline" : "the caller has disconnected");
+            throw deadlineExceeded(
+                    deadline.passed()
+                            ? "the request did not complete within its deadline"
+                            : "the caller has disconnected");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw deadlineExceeded("the node is shutting down");
@@ -75,16 +78,13 @@ public final class Waits {
         }
         if (CorruptionException.findIn(cause).isPresent()) {
             return RegistryException.of(
-                ErrorCode.CORRUPTION,
-                "this node's data is corrupted, and it has stopped serving",
-                "Use another node. For details, run: omnirelay quorum status",
-                cause);
+                    ErrorCode.CORRUPTION,
+                    "this node's data is corrupted, and it has stopped serving",
+                    "Use another node. For details, run: omnirelay quorum status",
+                    cause);
         }
         return RegistryException.of(
-                ErrorCode.INTERNAL,
-                "the request failed unexpectedly",
-                "See the node's log.",
-                cause);
+                ErrorCode.INTERNAL, "the request failed unexpectedly", "See the node's log.", cause);
     }
 
     /** Returns true if the gRPC context's own deadline is no later than {@code deadline}, to the millisecond. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Message;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.RecordKinds;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.TestAccess;

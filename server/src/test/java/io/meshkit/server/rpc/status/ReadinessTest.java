@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.raft.health.DiskReport;
-import io.meshkit.raft.health.DiskStatus;
+import io.meshkit.raft.DiskReport;
+import io.meshkit.raft.DiskStatus;
 import io.meshkit.server.rpc.FakeReplica;
 import io.meshkit.server.rpc.leader.FakeLeader;
 import io.meshkit.server.rpc.leader.LeaderEvents;

@@ -223,10 +223,7 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
     protected void channelInputClosed(ChannelHandlerContext context) {
         if (!finished) {
             finished = true;
-            call.fail(
-                    headersRead
-                            ? Http3ClientErrors.missingTrailers()
-                            : Http3ClientErrors.missingResponse());
+            call.fail(headersRead ? Http3ClientErrors.missingTrailers() : Http3ClientErrors.missingResponse());
         }
         // Once the response has ended, the rest of the request is irrelevant.
         context.close();

@@ -3,7 +3,6 @@ package io.omnirelay.transport.client.http3;
 import io.grpc.ConnectivityState;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
-import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -85,8 +84,7 @@ final class ConnectionManager {
         CompletableFuture<Void> connection = new CompletableFuture<>();
         loop.execute(() -> {
             if (shutdown) {
-                connection.completeExceptionally(
-                        Http3ClientErrors.connectAfterShutdown());
+                connection.completeExceptionally(Http3ClientErrors.connectAfterShutdown());
             } else if (currentConnection != null) {
                 connection.complete(null);
             } else {
@@ -257,8 +255,7 @@ final class ConnectionManager {
 
     /** Like {@link #shutdown}, but also fails the active calls. Thread-safe. */
     void shutdownNow() {
-        beginShutdown(() -> Set.copyOf(activeCalls)
-                .forEach(call -> call.fail(Http3ClientErrors.channelShutDownNow())));
+        beginShutdown(() -> Set.copyOf(activeCalls).forEach(call -> call.fail(Http3ClientErrors.channelShutDownNow())));
     }
 
     private void beginShutdown(Runnable beforeClosing) {

@@ -1,5 +1,4 @@
 package io.omnirelay.transport.client.http3;
-import java.util.function.LongFunction;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -16,7 +15,6 @@ import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.concurrent.Future;
-import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -24,6 +22,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -232,10 +231,7 @@ final class Connector {
 
         private void onTimeout() {
             long limitMs = settings.connectTimeout().toMillis();
-            fail(
-                    packetReceived
-                            ? Http3ClientErrors.handshakeTimedOut(limitMs)
-                            : Http3ClientErrors.noAnswer(limitMs));
+            fail(packetReceived ? Http3ClientErrors.handshakeTimedOut(limitMs) : Http3ClientErrors.noAnswer(limitMs));
         }
 
         private void fail(Throwable cause) {

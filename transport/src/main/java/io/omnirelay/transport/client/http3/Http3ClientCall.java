@@ -257,7 +257,8 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
             deadlineTimer = connectionManager
                     .loop()
                     .schedule(
-                            () -> fail(Http3ClientErrors.deadlineExceeded(TimeUnit.NANOSECONDS.toMillis(remainingNanos))),
+                            () -> fail(
+                                    Http3ClientErrors.deadlineExceeded(TimeUnit.NANOSECONDS.toMillis(remainingNanos))),
                             remainingNanos,
                             TimeUnit.NANOSECONDS);
         }
@@ -388,9 +389,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     /** Records the server's final status, which is delivered after the buffered messages. */
     void onTrailers(Status status, Metadata trailers) {
         replayBuffer = null;
-        finalStatus = reader.isPartial() && status.isOk()
-                ? Http3ClientErrors.truncatedResponse()
-                : status;
+        finalStatus = reader.isPartial() && status.isOk() ? Http3ClientErrors.truncatedResponse() : status;
         finalTrailers = trailers;
         deliver();
     }

@@ -1,9 +1,10 @@
 package io.omnirelay.transport.client.http3;
+
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
 import io.omnirelay.transport.grpc.wire.GrpcStatus;
 import org.jspecify.annotations.Nullable;
-import io.grpc.StatusRuntimeException;
 
 /** The errors of the HTTP/3 client. */
 final class Http3ClientErrors {
@@ -12,7 +13,8 @@ final class Http3ClientErrors {
     // --- Connections ---
 
     static Http3ConnectException handshakeTimedOut(long timeoutMs) {
-        return new Http3ConnectException(Kind.TIMEOUT, "the handshake did not complete within " + timeoutMs + " ms", null);
+        return new Http3ConnectException(
+                Kind.TIMEOUT, "the handshake did not complete within " + timeoutMs + " ms", null);
     }
 
     static Http3ConnectException noAnswer(long timeoutMs) {
@@ -24,17 +26,24 @@ final class Http3ClientErrors {
     }
 
     static Status connectFailed(ChannelSettings settings, Http3ConnectException cause) {
-        return Status.UNAVAILABLE.withDescription("failed to connect to " + settings.host() + ":" + settings.port() + " over HTTP/3: " + cause.getMessage()).withCause(cause);
+        return Status.UNAVAILABLE
+                .withDescription("failed to connect to " + settings.host() + ":" + settings.port() + " over HTTP/3: "
+                        + cause.getMessage())
+                .withCause(cause);
     }
 
     static Status connectionLost(@Nullable Throwable cause) {
-        return Status.UNAVAILABLE.withDescription("the HTTP/3 connection was lost" + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage())).withCause(cause);
+        return Status.UNAVAILABLE
+                .withDescription("the HTTP/3 connection was lost"
+                        + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage()))
+                .withCause(cause);
     }
 
     // --- Calls ---
 
     static Status tooManyWaitingCalls(int callsMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("more than " + callsMax + " calls are waiting for an HTTP/3 stream; send fewer concurrent calls");
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "more than " + callsMax + " calls are waiting for an HTTP/3 stream; send fewer concurrent calls");
     }
 
     static Status startedAfterDeadline() {
@@ -42,33 +51,43 @@ final class Http3ClientErrors {
     }
 
     static Status deadlineExceeded(long timeoutMs) {
-        return Status.DEADLINE_EXCEEDED.withDescription("the call did not complete within its deadline of " + timeoutMs + " ms");
+        return Status.DEADLINE_EXCEEDED.withDescription(
+                "the call did not complete within its deadline of " + timeoutMs + " ms");
     }
 
     static Status rejectedByServer() {
-        return Status.UNAVAILABLE.withDescription("the server rejected the request without processing it, and may be shutting down");
+        return Status.UNAVAILABLE.withDescription(
+                "the server rejected the request without processing it, and may be shutting down");
     }
 
     static Status listenerFailed(Throwable cause) {
-        return Status.CANCELLED.withDescription("the call was cancelled because the client's response callback threw an exception").withCause(cause);
+        return Status.CANCELLED
+                .withDescription("the call was cancelled because the client's response callback threw an exception")
+                .withCause(cause);
     }
 
     static Status streamReset(Status status, long errorCode) {
-        return status.withDescription("the server reset the stream with HTTP/3 error code 0x" + Long.toHexString(errorCode));
+        return status.withDescription(
+                "the server reset the stream with HTTP/3 error code 0x" + Long.toHexString(errorCode));
     }
 
     static Status streamFailed(Throwable cause) {
-        return Status.INTERNAL.withDescription("the HTTP/3 stream failed unexpectedly").withCause(cause);
+        return Status.INTERNAL
+                .withDescription("the HTTP/3 stream failed unexpectedly")
+                .withCause(cause);
     }
 
     // --- Invalid responses ---
 
     static Status notGrpc(int httpStatus, @Nullable CharSequence contentType) {
-        return GrpcStatus.ofHttp(httpStatus).augmentDescription("expected a gRPC response, but got content type " + contentType);
+        return GrpcStatus.ofHttp(httpStatus)
+                .augmentDescription("expected a gRPC response, but got content type " + contentType);
     }
 
     static Status malformedResponse(Throwable cause) {
-        return Status.INTERNAL.withDescription("the response is not valid HTTP/3: " + cause.getMessage()).withCause(cause);
+        return Status.INTERNAL
+                .withDescription("the response is not valid HTTP/3: " + cause.getMessage())
+                .withCause(cause);
     }
 
     static Status missingResponse() {
@@ -94,6 +113,8 @@ final class Http3ClientErrors {
     }
 
     static StatusRuntimeException unknownEncoding(CharSequence encoding) {
-        return Status.INTERNAL.withDescription("Can't find decompressor for " + encoding).asRuntimeException();
+        return Status.INTERNAL
+                .withDescription("Can't find decompressor for " + encoding)
+                .asRuntimeException();
     }
 }

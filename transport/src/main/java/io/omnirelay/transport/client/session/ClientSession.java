@@ -6,9 +6,6 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
-import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.session.v1.SessionAnswer;
 import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionFrame;
@@ -377,9 +374,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
                     && now - lastUsedNanos >= options.idle().toNanos();
             scheduleDeadlineCheck(nextCheckNanos);
         }
-        expiredCalls.forEach(call -> call.end(
-                ClientSessionErrors.deadlineExceeded(),
-                new Metadata()));
+        expiredCalls.forEach(call -> call.end(ClientSessionErrors.deadlineExceeded(), new Metadata()));
         if (idle) {
             retire();
         } else {

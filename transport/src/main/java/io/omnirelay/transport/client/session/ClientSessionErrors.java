@@ -1,19 +1,26 @@
 package io.omnirelay.transport.client.session;
+
 import io.grpc.Status;
-import io.meshkit.v1.ErrorDetail.Applied;
-import io.meshkit.api.RegistryException;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail.Applied;
 
 /** The errors with which a client ends a call in a session. */
 final class ClientSessionErrors {
     private ClientSessionErrors() {}
 
     static RegistryException nodeStopped() {
-        return new RegistryException(RegistryException.detail(ErrorCode.NO_QUORUM, "the node stopped before it processed the call", "Retry on another node.").setApplied(Applied.APPLIED_NO).build());
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.NO_QUORUM, "the node stopped before it processed the call", "Retry on another node.")
+                .setApplied(Applied.APPLIED_NO)
+                .build());
     }
 
     static Status sessionEnded(Status status) {
-        return Status.UNAVAILABLE.withDescription("the session ended before the response arrived: " + status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription())).withCause(status.getCause());
+        return Status.UNAVAILABLE
+                .withDescription("the session ended before the response arrived: " + status.getCode()
+                        + (status.getDescription() == null ? "" : " " + status.getDescription()))
+                .withCause(status.getCause());
     }
 
     static Status deadlineExceeded() {
@@ -29,11 +36,14 @@ final class ClientSessionErrors {
     }
 
     static Status encodingFailed(Throwable cause) {
-        return Status.CANCELLED.withDescription("failed to encode the request message").withCause(cause);
+        return Status.CANCELLED
+                .withDescription("failed to encode the request message")
+                .withCause(cause);
     }
 
     // Errors.codeOf recognizes an oversized message by grpc-java's phrase "exceeds maximum size".
     static Status responseTooLarge(int bytes, int bytesMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("the response of " + bytes + " bytes exceeds maximum size " + bytesMax);
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "the response of " + bytes + " bytes exceeds maximum size " + bytesMax);
     }
 }

@@ -274,7 +274,8 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
         }
         Integer sizeLimit = options.getMaxInboundMessageSize();
         if (sizeLimit != null && sessionResponse.getPayload().size() > sizeLimit) {
-            status = ClientSessionErrors.responseTooLarge(sessionResponse.getPayload().size(), sizeLimit);
+            status = ClientSessionErrors.responseTooLarge(
+                    sessionResponse.getPayload().size(), sizeLimit);
         }
         if (status.isOk()) {
             // The call's response headers are those of the session's stream plus its own.

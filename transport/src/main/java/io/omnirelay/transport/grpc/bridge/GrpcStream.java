@@ -1,5 +1,4 @@
 package io.omnirelay.transport.grpc.bridge;
-import io.omnirelay.transport.internal.OverloadMessages;
 
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -36,6 +35,7 @@ import io.omnirelay.transport.grpc.wire.GrpcTimeout;
 import io.omnirelay.transport.grpc.wire.LoopQueue;
 import io.omnirelay.transport.http.ConnectionInfo;
 import io.omnirelay.transport.http.InFlight;
+import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.CallStream;
 import io.omnirelay.transport.internal.call.ClientConnection;
 import io.omnirelay.transport.internal.call.StreamResets;
@@ -140,7 +140,9 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
         // Reserve the stream's memory in the server's budget, and start its timeouts.
         input().open(ClientConnection.estimateStreamBytes(request.headers()));
         if (!request.method().equals(HttpMethod.POST)) {
-            reject(HttpResponseStatus.METHOD_NOT_ALLOWED, Status.INTERNAL.withDescription("gRPC requires the method POST, but got " + request.method()));
+            reject(
+                    HttpResponseStatus.METHOD_NOT_ALLOWED,
+                    Status.INTERNAL.withDescription("gRPC requires the method POST, but got " + request.method()));
             return;
         }
         if (headerBytes(request.headers()) > bridge.limits().headerBytesMax()) {

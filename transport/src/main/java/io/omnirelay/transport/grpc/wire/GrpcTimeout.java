@@ -39,7 +39,8 @@ public final class GrpcTimeout {
         int digits = text.length() - 1;
         int unit = digits < 1 || digits > 8 ? -1 : UNIT_LETTERS.indexOf(text.charAt(digits));
         if (unit < 0 || !text.chars().limit(digits).allMatch(c -> c >= '0' && c <= '9')) {
-            throw new IllegalArgumentException("grpc-timeout must be a number with a gRPC time unit, such as 5S or 250m");
+            throw new IllegalArgumentException(
+                    "grpc-timeout must be a number with a gRPC time unit, such as 5S or 250m");
         }
         return UNITS[unit].toNanos(Long.parseLong(text.substring(0, digits)));
     }

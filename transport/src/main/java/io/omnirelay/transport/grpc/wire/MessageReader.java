@@ -2,7 +2,6 @@ package io.omnirelay.transport.grpc.wire;
 
 import io.grpc.Decompressor;
 import io.grpc.KnownLength;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import java.io.ByteArrayInputStream;

@@ -1,4 +1,5 @@
 package io.omnirelay.transport.grpc.wire;
+
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
@@ -15,25 +16,37 @@ final class WireErrors {
     }
 
     static StatusRuntimeException missingEncoding() {
-        return Status.INTERNAL.withDescription("the message is compressed, but the grpc-encoding header specifies no compression").asRuntimeException();
+        return Status.INTERNAL
+                .withDescription("the message is compressed, but the grpc-encoding header specifies no compression")
+                .asRuntimeException();
     }
 
     static StatusRuntimeException decompressionFailed(Throwable cause) {
-        return Status.INTERNAL.withDescription("the gRPC message cannot be decompressed").withCause(cause).asRuntimeException();
+        return Status.INTERNAL
+                .withDescription("the gRPC message cannot be decompressed")
+                .withCause(cause)
+                .asRuntimeException();
     }
 
     static StatusRuntimeException encodingFailed(Throwable cause) {
-        return Status.INTERNAL.withDescription("failed to encode the gRPC message").withCause(cause).asRuntimeException();
+        return Status.INTERNAL
+                .withDescription("failed to encode the gRPC message")
+                .withCause(cause)
+                .asRuntimeException();
     }
 
     // --- Worded as in grpc-java, so that all transports report the same ---
 
     static StatusRuntimeException malformedFrameHeader() {
-        return Status.INTERNAL.withDescription("gRPC frame header malformed: reserved bits not zero").asRuntimeException();
+        return Status.INTERNAL
+                .withDescription("gRPC frame header malformed: reserved bits not zero")
+                .asRuntimeException();
     }
 
     // Released clients recognize an oversized message by "exceeds maximum size" (see Errors.codeOf).
     static StatusRuntimeException tooLarge(long bytes, int bytesMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("gRPC message exceeds maximum size " + bytesMax + ": " + bytes).asRuntimeException();
+        return Status.RESOURCE_EXHAUSTED
+                .withDescription("gRPC message exceeds maximum size " + bytesMax + ": " + bytes)
+                .asRuntimeException();
     }
 }

@@ -1,5 +1,4 @@
 package io.omnirelay.transport.internal.call;
-import io.omnirelay.transport.internal.OverloadMessages;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -20,6 +19,7 @@ import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.DeepMessages;
 import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.PendingEvents.Event;
 import io.omnirelay.transport.internal.call.SharedPool.Claim;
 import java.io.IOException;
@@ -56,7 +56,6 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
 
     /** The parsed size that a request may always have, however small the memory pool is. */
     private static final long PARSED_BYTES_ALLOWED = 8 << 20;
-
 
     /** A request message that has arrived, and is parsed when the service asks for it. */
     public interface Request<Q> {
@@ -127,9 +126,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
 
     /** Returns the error to send when the service has thrown an exception. */
     protected StatusRuntimeException unexpectedError(Throwable failure) {
-        return failure instanceof StatusRuntimeException status
-                ? status
-                : CallErrors.serviceFailed();
+        return failure instanceof StatusRuntimeException status ? status : CallErrors.serviceFailed();
     }
 
     /** Returns the error to send when the executor has rejected the call. */
@@ -255,9 +252,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     /** Returns the error for a call that exceeds the server's memory or concurrency limits. */
     public final StatusRuntimeException overloadedError(String message) {
         // Clients repeat a call that fails with OVERLOADED, which is safe only if the service has not seen it.
-        return requestDelivered
-                ? CallErrors.overloadedAfterDelivery(message)
-                : CallErrors.overloaded(this, message);
+        return requestDelivered ? CallErrors.overloadedAfterDelivery(message) : CallErrors.overloaded(this, message);
     }
 
     /** Reserves memory that {@link Request#parse} is about to use, or throws the error for the client. */

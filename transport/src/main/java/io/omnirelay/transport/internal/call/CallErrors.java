@@ -1,13 +1,14 @@
 package io.omnirelay.transport.internal.call;
-import io.grpc.Status;
-import io.omnirelay.transport.Errors;
-import io.meshkit.api.RegistryException;
+
 import com.google.protobuf.Descriptors.Descriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.internal.OverloadMessages;
 import java.io.IOException;
 import java.time.Duration;
-import io.grpc.StatusRuntimeException;
 
 /** The errors with which the server ends a call on any transport. */
 final class CallErrors {
@@ -16,7 +17,9 @@ final class CallErrors {
     // --- Malformed requests ---
 
     static StatusRuntimeException invalidRequest(AbstractCall<?, ?> call, String message) {
-        return Errors.toGrpc(call.error(ErrorCode.INVALID_REQUEST, message, "Check how the client encodes its requests.").build());
+        return Errors.toGrpc(
+                call.error(ErrorCode.INVALID_REQUEST, message, "Check how the client encodes its requests.")
+                        .build());
     }
 
     static StatusRuntimeException extraMessage(AbstractCall<?, ?> call) {
@@ -36,7 +39,8 @@ final class CallErrors {
     }
 
     static StatusRuntimeException missingEncoding(AbstractCall<?, ?> call) {
-        return call.invalidRequestError("the message is compressed, but the grpc-encoding header specifies no compression");
+        return call.invalidRequestError(
+                "the message is compressed, but the grpc-encoding header specifies no compression");
     }
 
     static StatusRuntimeException decompressionFailed(AbstractCall<?, ?> call, IOException cause) {
@@ -46,7 +50,9 @@ final class CallErrors {
     // --- Limits and timeouts ---
 
     static StatusRuntimeException overloaded(AbstractCall<?, ?> call, String message) {
-        return Errors.toGrpc(call.error(ErrorCode.OVERLOADED, message, OverloadMessages.HINT).setRetryDelay(RegistryException.millis(1_000)).build());
+        return Errors.toGrpc(call.error(ErrorCode.OVERLOADED, message, OverloadMessages.HINT)
+                .setRetryDelay(RegistryException.millis(1_000))
+                .build());
     }
 
     static StatusRuntimeException overloadedAfterDelivery(String message) {
@@ -54,33 +60,51 @@ final class CallErrors {
     }
 
     static StatusRuntimeException notAccepting() {
-        return Status.UNAVAILABLE.withDescription(OverloadMessages.NOT_ACCEPTING).asRuntimeException();
+        return Status.UNAVAILABLE
+                .withDescription(OverloadMessages.NOT_ACCEPTING)
+                .asRuntimeException();
     }
 
     static StatusRuntimeException tooManyValues(AbstractCall<?, ?> call) {
-        return Errors.toGrpc(call.error(ErrorCode.LIMIT_EXCEEDED, "the request has too many values to fit into this node's memory", "Send fewer values at once, or give the node a larger heap.").build());
+        return Errors.toGrpc(call.error(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the request has too many values to fit into this node's memory",
+                        "Send fewer values at once, or give the node a larger heap.")
+                .build());
     }
 
     static StatusRuntimeException requestTimedOut(AbstractCall<?, ?> call, Duration timeout) {
-        return Errors.toGrpc(call.error(ErrorCode.INVALID_REQUEST, "the request body did not arrive within " + timeout.toMillis() + " ms", "Send the request message and half-close the stream right after the headers.").build());
+        return Errors.toGrpc(call.error(
+                        ErrorCode.INVALID_REQUEST,
+                        "the request body did not arrive within " + timeout.toMillis() + " ms",
+                        "Send the request message and half-close the stream right after the headers.")
+                .build());
     }
 
     static StatusRuntimeException deadlineExceeded() {
-        return Status.DEADLINE_EXCEEDED.withDescription("the call did not complete before its deadline").asRuntimeException();
+        return Status.DEADLINE_EXCEEDED
+                .withDescription("the call did not complete before its deadline")
+                .asRuntimeException();
     }
 
     // --- Worded as in grpc-java, so that all transports report the same ---
 
     static StatusRuntimeException serviceFailed() {
-        return Status.UNKNOWN.withDescription("Application error processing RPC").asRuntimeException();
+        return Status.UNKNOWN
+                .withDescription("Application error processing RPC")
+                .asRuntimeException();
     }
 
     static StatusRuntimeException unknownEncoding(String encoding) {
-        return Status.UNIMPLEMENTED.withDescription("Can't find decompressor for " + encoding).asRuntimeException();
+        return Status.UNIMPLEMENTED
+                .withDescription("Can't find decompressor for " + encoding)
+                .asRuntimeException();
     }
 
     // Released clients recognize an oversized message by "exceeds maximum size" (see Errors.codeOf).
     static StatusRuntimeException decompressedTooLarge(int bytesMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("Decompressed gRPC message exceeds maximum size " + bytesMax).asRuntimeException();
+        return Status.RESOURCE_EXHAUSTED
+                .withDescription("Decompressed gRPC message exceeds maximum size " + bytesMax)
+                .asRuntimeException();
     }
 }

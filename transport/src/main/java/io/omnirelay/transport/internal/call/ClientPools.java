@@ -1,4 +1,5 @@
 package io.omnirelay.transport.internal.call;
+
 import io.omnirelay.transport.TransportLimits;
 
 /**

@@ -66,7 +66,8 @@ public final class JsonTrees {
             boolean opensContainer = token == JsonToken.BEGIN_ARRAY || token == JsonToken.BEGIN_OBJECT;
             depth += opensContainer ? 1 : token == JsonToken.END_ARRAY || token == JsonToken.END_OBJECT ? -1 : 0;
             if (depth > TextLimits.JSON_DEPTH_MAX) {
-                throw new ExceededException("the document is nested more than " + TextLimits.JSON_DEPTH_MAX + " levels deep");
+                throw new ExceededException(
+                        "the document is nested more than " + TextLimits.JSON_DEPTH_MAX + " levels deep");
             }
             switch (token) {
                 case BEGIN_ARRAY -> reader.beginArray();

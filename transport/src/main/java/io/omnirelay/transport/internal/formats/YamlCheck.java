@@ -117,7 +117,9 @@ public final class YamlCheck {
     private NodeSize checkNode(int depth) {
         NodeEvent event = (NodeEvent) parser.getEvent();
         if (depth > TextLimits.YAML_DEPTH_MAX) {
-            throw limitExceeded(event.getStartMark(), "the document is nested more than " + TextLimits.YAML_DEPTH_MAX + " levels deep");
+            throw limitExceeded(
+                    event.getStartMark(),
+                    "the document is nested more than " + TextLimits.YAML_DEPTH_MAX + " levels deep");
         }
         if (event instanceof AliasEvent) {
             return checkAlias(event, depth);

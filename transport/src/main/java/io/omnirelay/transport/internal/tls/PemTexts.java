@@ -1,8 +1,8 @@
 package io.omnirelay.transport.internal.tls;
-import io.omnirelay.transport.internal.KeyTypes;
 
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.internal.KeyTypes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

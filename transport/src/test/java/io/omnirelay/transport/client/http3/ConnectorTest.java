@@ -1,39 +1,41 @@
 package io.omnirelay.transport.client.http3;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.omnirelay.transport.tls.QuicTls;
-import io.netty.channel.Channel;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.ChannelFuture;
-import java.util.concurrent.TimeUnit;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.handler.codec.quic.QuicChannel;
-import java.util.function.Consumer;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.epoll.Epoll;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.core.read.ListAppender;
-import io.netty.channel.DefaultChannelPipeline;
-import io.omnirelay.transport.TestPki;
+
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
-import java.time.Duration;
-import io.omnirelay.transport.grpc.InteropFixture;
-import java.util.concurrent.CancellationException;
+
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
+import ch.qos.logback.core.read.ListAppender;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelPipeline;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicSslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.grpc.InteropFixture;
 import io.omnirelay.transport.http3.Http3Options;
+import io.omnirelay.transport.tls.QuicTls;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterEach;
-import io.netty.handler.codec.quic.QuicSslContext;
 import org.slf4j.LoggerFactory;
-import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(60)
 class ConnectorTest {
@@ -91,8 +93,21 @@ class ConnectorTest {
         Duration timeout = Duration.ofMinutes(1);
         int limit = 1 << 16;
         return new ChannelSettings(
-                host, port, host, "localhost", () -> tls, Runnable::run, "test", timeout, timeout, timeout, limit,
-                limit, limit, limit, limit);
+                host,
+                port,
+                host,
+                "localhost",
+                () -> tls,
+                Runnable::run,
+                "test",
+                timeout,
+                timeout,
+                timeout,
+                limit,
+                limit,
+                limit,
+                limit,
+                limit);
     }
 
     /** Keeps sockets open until it shuts down, so that a handshake can complete while their close is pending. */

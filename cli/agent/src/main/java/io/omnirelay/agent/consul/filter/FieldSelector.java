@@ -56,7 +56,9 @@ final class FieldSelector {
     }
 
     Predicate<JsonObject> contains(String text) {
-        require(isText(type instanceof JsonArray list ? list.get(0) : type) || isMap(type), "the operators 'in' and 'contains'");
+        require(
+                isText(type instanceof JsonArray list ? list.get(0) : type) || isMap(type),
+                "the operators 'in' and 'contains'");
         return any(value -> switch (value) {
             case JsonArray list -> list.contains(new JsonPrimitive(text));
             case JsonObject map -> map.has(text);

@@ -4,8 +4,7 @@ package io.omnirelay.agent.consul.http;
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private static final String SEE_DOCS =
-            " This is a MeshKit agent. See docs/guides/consul.md for what it supports.";
+    private static final String SEE_DOCS = " This is a MeshKit agent. See docs/guides/consul.md for what it supports.";
 
     private final int status;
     private boolean unsupported;

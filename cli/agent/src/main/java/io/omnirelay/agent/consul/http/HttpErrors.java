@@ -1,4 +1,5 @@
 package io.omnirelay.agent.consul.http;
+
 import java.net.URI;
 
 /** The errors for HTTP requests that the agent cannot serve. Each message is a whole response body. */
@@ -30,6 +31,9 @@ final class HttpErrors {
     }
 
     static ApiException notForwarded(URI consulAddress) {
-        return new ApiException(501, "This agent does not forward Consul's UI or streaming endpoints. Call Consul directly at " + consulAddress + ".");
+        return new ApiException(
+                501,
+                "This agent does not forward Consul's UI or streaming endpoints. Call Consul directly at "
+                        + consulAddress + ".");
     }
 }

@@ -28,10 +28,12 @@ public final class MaintenanceWindows {
     static void check(MaintenanceWindow window, String field, Check check) {
         for (String day : window.getDaysList()) {
             check.that(
-                    DAYS.contains(day.toLowerCase(Locale.ROOT)), () -> Errors.unknownValue(field + ".days", "day", day, DAYS));
+                    DAYS.contains(day.toLowerCase(Locale.ROOT)),
+                    () -> Errors.unknownValue(field + ".days", "day", day, DAYS));
         }
         check.that(
-                        TIME.matcher(window.getStart()).matches(), () -> RebalancePolicyErrors.invalidWindowStart(field, window))
+                        TIME.matcher(window.getStart()).matches(),
+                        () -> RebalancePolicyErrors.invalidWindowStart(field, window))
                 .duration(field + ".length", window.getLength(), MINUTE_MS, DAY_MS);
     }
 

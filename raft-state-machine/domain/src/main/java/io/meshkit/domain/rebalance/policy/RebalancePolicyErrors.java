@@ -35,7 +35,8 @@ final class RebalancePolicyErrors {
     static ErrorDetail nodeLimitAboveTotal(RebalancePolicy policy) {
         return Errors.invalid(
                 "rebalancePolicy.inFlightPerNodeMax",
-                "the limit of " + policy.getInFlightPerNodeMax() + " concurrent moves per node exceeds the total limit of " + policy.getInFlightMax(),
+                "the limit of " + policy.getInFlightPerNodeMax()
+                        + " concurrent moves per node exceeds the total limit of " + policy.getInFlightMax(),
                 "Lower inFlightPerNodeMax, or raise inFlightMax.");
     }
 }

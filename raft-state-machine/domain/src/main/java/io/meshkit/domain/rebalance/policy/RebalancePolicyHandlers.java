@@ -57,14 +57,21 @@ public final class RebalancePolicyHandlers {
                 .that(
                         policy.getStrategyId().isEmpty()
                                 || PlacementStrategies.find(policy.getStrategyId())
-                                        .isPresent(), () -> Errors.unknownValue(FIELD_PREFIX + "strategyId", "strategy", policy.getStrategyId(), PlacementStrategies.ids()))
+                                        .isPresent(),
+                        () -> Errors.unknownValue(
+                                FIELD_PREFIX + "strategyId",
+                                "strategy",
+                                policy.getStrategyId(),
+                                PlacementStrategies.ids()))
                 .ids(FIELD_PREFIX + "excludedNodes", policy.getExcludedNodesList())
                 .ids(FIELD_PREFIX + "preferredNodes", policy.getPreferredNodesList())
                 .that(
-                        policy.getPeerSelector().isBlank() || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS, () -> RebalancePolicyErrors.peerFilterWithWorkers(FIELD_PREFIX + "peerSelector"))
+                        policy.getPeerSelector().isBlank() || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS,
+                        () -> RebalancePolicyErrors.peerFilterWithWorkers(FIELD_PREFIX + "peerSelector"))
                 .texts(FIELD_PREFIX + "peerRoles", policy.getPeerRolesList())
                 .that(
-                        policy.getPeerRolesCount() == 0 || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS, () -> RebalancePolicyErrors.peerFilterWithWorkers(FIELD_PREFIX + "peerRoles"));
+                        policy.getPeerRolesCount() == 0 || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS,
+                        () -> RebalancePolicyErrors.peerFilterWithWorkers(FIELD_PREFIX + "peerRoles"));
         LabelSelector.parse(FIELD_PREFIX + "peerSelector", policy.getPeerSelector(), check);
         TreeSet<String> preferredAndExcluded = new TreeSet<>(policy.getPreferredNodesList());
         preferredAndExcluded.retainAll(policy.getExcludedNodesList());
@@ -72,7 +79,9 @@ public final class RebalancePolicyHandlers {
                 preferredAndExcluded.isEmpty(), () -> RebalancePolicyErrors.preferredAndExcluded(preferredAndExcluded));
         policy.getScorerWeightsMap()
                 .forEach((scorer, weight) -> check.that(
-                                ScorerIds.ALL.contains(scorer), () -> Errors.unknownValue(FIELD_PREFIX + "scorerWeights", "scorer", scorer, ScorerIds.ALL))
+                                ScorerIds.ALL.contains(scorer),
+                                () -> Errors.unknownValue(
+                                        FIELD_PREFIX + "scorerWeights", "scorer", scorer, ScorerIds.ALL))
                         .number(FIELD_PREFIX + "scorerWeights." + scorer, weight, 0, 100));
         checkLimits(policy, check);
         check.each(
@@ -91,12 +100,12 @@ public final class RebalancePolicyHandlers {
         checkDuration("cooldown", policy.hasCooldown(), policy.getCooldown(), 0, check);
         checkDuration("moveTimeout", policy.hasMoveTimeout(), policy.getMoveTimeout(), 1_000, check);
         check.that(
-                policy.getInFlightMax() == 0 || policy.getInFlightPerNodeMax() <= policy.getInFlightMax(), () -> RebalancePolicyErrors.nodeLimitAboveTotal(policy));
+                policy.getInFlightMax() == 0 || policy.getInFlightPerNodeMax() <= policy.getInFlightMax(),
+                () -> RebalancePolicyErrors.nodeLimitAboveTotal(policy));
     }
 
     private static void checkRange(String field, int value, int max, Check check) {
-        check.that(
-                value >= 0 && value <= max, () -> Errors.outOfRangeOrUnset(FIELD_PREFIX + field, value, max));
+        check.that(value >= 0 && value <= max, () -> Errors.outOfRangeOrUnset(FIELD_PREFIX + field, value, max));
     }
 
     private static void checkDuration(String field, boolean isSet, Duration value, long minMs, Check check) {
