@@ -127,7 +127,9 @@ public final class ReadBarrier {
             expiredReads = reads.removeIf(read -> read.deadlineNanos() - nowNanos <= 0);
             rounds = List.copyOf(runningRounds);
         }
-        fail(expiredReads, ReplicaErrors.deadlineDuringRead());
+        if (!expiredReads.isEmpty()) {
+            fail(expiredReads, ReplicaErrors.deadlineDuringRead());
+        }
         for (Round round : rounds) {
             long elapsedNanos = nowNanos - round.batch.startNanos();
             if (elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(roundTimeoutMs)) {

@@ -185,7 +185,9 @@ public final class Proposer {
             }
         }
         failExpired(expired);
-        fail(rejectedProposals, ReplicaErrors.notLeader(log.leader()));
+        if (!rejectedProposals.isEmpty()) {
+            fail(rejectedProposals, ReplicaErrors.notLeader(log.leader()));
+        }
         if (entry.isEmpty()) {
             return false;
         }
