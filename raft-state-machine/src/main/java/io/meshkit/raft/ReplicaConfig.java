@@ -55,7 +55,7 @@ public record ReplicaConfig(
             throw new IllegalArgumentException("this member, " + self + ", is not among the members " + ids);
         }
         if (members.stream().noneMatch(member -> member.role() == Member.Role.VOTER)) {
-            throw new IllegalArgumentException("no member votes: " + members);
+            throw new IllegalArgumentException("at least one member must be a voter: " + members);
         }
     }
 

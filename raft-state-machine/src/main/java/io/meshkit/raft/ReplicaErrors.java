@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
  */
 public final class ReplicaErrors {
     private static final String RETRY_WITH_SAME_ID =
-            "It may have been applied. Retry with the same request id, so that it is applied at" + " most once.";
+            "It may have been applied. Retry with the same request id, so that it is applied at most once.";
 
     /** A new leader is usually elected within one election timeout. */
     private static final long LEADER_RETRY_DELAY_MS = 100;

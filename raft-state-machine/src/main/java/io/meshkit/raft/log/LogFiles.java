@@ -312,7 +312,7 @@ public final class LogFiles {
 
     private void removeAll(String reason) throws IOException {
         LOG.warn(
-                "Removing the Raft log in {}: {}, and the store has applied entries up to {}. No data" + " is lost",
+                "Removing the Raft log in {}: {}, and the store has applied entries up to {}. No data is lost",
                 directory,
                 reason,
                 appliedPosition);

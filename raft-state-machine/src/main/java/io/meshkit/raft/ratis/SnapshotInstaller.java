@@ -98,7 +98,7 @@ final class SnapshotInstaller {
                 Path replacedDirectory = directories.liveDirectory();
                 return new FetchedStore(directories.makeLive(downloadDirectory), replacedDirectory, position);
             }
-            throw new IOException("none of " + sources + " has sent a usable checkpoint");
+            throw new IOException("failed to download a usable snapshot from any of the members " + sources);
         } finally {
             fetching = false;
         }

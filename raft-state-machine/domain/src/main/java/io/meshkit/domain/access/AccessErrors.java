@@ -101,7 +101,7 @@ final class AccessErrors {
         return Errors.invalid(
                 field,
                 "invalid group " + Check.quote(group),
-                "Use 1 to 256 letters, digits or the characters ._@:/+=*-, starting with a letter or" + " digit.");
+                "Use 1 to 256 letters, digits or the characters ._@:/+=*-, starting with a letter or digit.");
     }
 
     static ErrorDetail invalidVerb(String field, String verb) {

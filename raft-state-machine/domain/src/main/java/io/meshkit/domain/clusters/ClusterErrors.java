@@ -70,7 +70,7 @@ final class ClusterErrors {
                 "cluster.failoverPolicy",
                 "automatic failover requires the right to call " + Requests.rpcName(operation) + " on cluster "
                         + cluster.getId() + ", which " + principal + " lacks",
-                "Have an administrator grant the permission, or set the failover policy.");
+                "Have an administrator either grant the permission or set the failover policy for you.");
     }
 
     static ErrorDetail automaticRegionFailover(Cluster cluster) {

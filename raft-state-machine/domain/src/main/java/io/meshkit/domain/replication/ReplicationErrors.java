@@ -157,7 +157,7 @@ final class ReplicationErrors {
     static ErrorDetail backfillWouldDropChanges() {
         return Errors.precondition(
                 "a full copy of the primary's records would discard changes that only this region has",
-                "To save those changes and then copy, run: omnirelay mesh replication rejoin");
+                "To save those changes and then copy, run: omnirelay mesh replication rejoin REGION");
     }
 
     static ErrorDetail conflictingChange(RecordRef<?> ref) {
@@ -165,7 +165,7 @@ final class ReplicationErrors {
                 "the replicated change of " + ref.kind().name() + " " + ref.name()
                         + " conflicts with this region's records",
                 "Compare the regions with 'omnirelay mesh replication verify'."
-                        + " To copy all records again, run: omnirelay mesh replication rejoin");
+                        + " To copy all records again, run: omnirelay mesh replication rejoin REGION");
     }
 
     static ErrorDetail invalidKeyRange() {
@@ -232,7 +232,8 @@ final class ReplicationErrors {
                 "region " + regionState.getName() + " has " + lostRecordCount
                         + " changes that the primary lacks, but the request confirms the loss of "
                         + request.getLostRecords(),
-                "To save them to a file and then rejoin, run: omnirelay mesh replication rejoin");
+                "To save them to a file and then rejoin, run: omnirelay mesh replication rejoin "
+                        + regionState.getName());
     }
 
     static ErrorDetail noPrimaryInSource() {
