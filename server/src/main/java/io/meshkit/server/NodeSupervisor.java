@@ -301,7 +301,14 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
             startNode(new StartSequence(System::nanoTime, hook), damage);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (ConfigException | StartupException | ExecutionException | TimeoutException | RuntimeException e) {
+        } catch (TimeoutException e) {
+            if (!isClosed()) {
+                processFatalHandler.fatal(
+                        "the node failed to restart itself, because its shutdown did not finish within " + CLOSE_SECONDS
+                                + " s; start the process again",
+                        e);
+            }
+        } catch (ConfigException | StartupException | ExecutionException | RuntimeException e) {
             if (e instanceof StartupException refusal && refusal.exitStatus() == FatalHandler.REMOVED_STATUS) {
                 processFatalHandler.removed(new NodeId(liveConfig.get().node()));
             } else if (!isClosed()) {

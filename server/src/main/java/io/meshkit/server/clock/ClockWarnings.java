@@ -35,9 +35,9 @@ public final class ClockWarnings {
         if (aheadMs <= CheckedClock.TOLERANCE_MS) {
             return Optional.empty();
         }
-        return Optional.of(
-                "log time is " + formatRounded(aheadMs) + " ahead of the clock, so changes are dated in the future and"
-                        + " credentials expire early. Once the members' clocks are right, run: omnirelay quorum repair-clock");
+        return Optional.of("the timestamps in the Raft log are " + formatRounded(aheadMs)
+                + " ahead of the clock, so changes are dated in the future and credentials expire early."
+                + " Once the members' clocks are right, run: omnirelay quorum repair-clock");
     }
 
     /** Formats a rounded duration, so that members queried one after another produce the same text. */

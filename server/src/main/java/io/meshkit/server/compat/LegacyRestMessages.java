@@ -156,7 +156,7 @@ final class LegacyRestMessages {
             case LEADERSHIP_EVENT_KIND_OBSERVED -> "observed";
             case LEADERSHIP_EVENT_KIND_RENEWED -> "renewed";
             case LEADERSHIP_EVENT_KIND_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IllegalStateException("an event without a kind");
+                throw new IllegalStateException("the event's kind is unknown");
         };
     }
 
@@ -190,7 +190,7 @@ final class LegacyRestMessages {
             case PEER_STATUS_ALIVE -> "Alive";
             case PEER_STATUS_SUSPECT -> "Suspect";
             case PEER_STATUS_LEFT -> "Left";
-            case PEER_STATUS_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("a peer without a status");
+            case PEER_STATUS_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException("unknown peer status");
         };
     }
 

@@ -55,7 +55,7 @@ public record SteadyState(Replica replica, QuorumStatus localStatus, LeadershipT
     Finding check(List<String> excluded) {
         Roster roster = Roster.of(replica);
         if (!roster.outside().isEmpty()) {
-            return new Finding(roster.outside().getFirst().getNode() + " has no vote", List.of());
+            return new Finding(roster.outside().getFirst().getNode() + " is not a voting member", List.of());
         }
         Deadline deadline = Deadline.inMs(RPC_TIMEOUT_MS);
         Map<String, CompletableFuture<GetQuorumStatusResponse>> pendingStatuses = new TreeMap<>();

@@ -55,7 +55,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
         String id = PeerIdentity.of(chain[0]).spiffeId().orElse("no SPIFFE id");
         if (!isExpectedId.test(id)) {
             throw new CertificateException(
-                    "the certificate belongs to " + id + ", which is not the expected member of this quorum");
+                    "the certificate does not identify the expected member of this quorum: it contains " + id);
         }
         // Reject only revoked certificates here. One from before a disaster recovery passes the handshake, so that its
         // RPCs can then be rejected (by NodeGate) with an error that explains why.

@@ -72,9 +72,9 @@ final class ReplicationErrors {
     static RegistryException sourceIsBehind(RegionState local, RegionState source) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the source region has fewer changes than this region ("
-                        + source.getPosition().getSequence() + " and "
-                        + local.getPosition().getSequence() + ")",
+                "the source region has fewer changes than this region (sequence number "
+                        + source.getPosition().getSequence() + " there, "
+                        + local.getPosition().getSequence() + " here)",
                 "If the source has lost data, fence it, and promote this region with --force.");
     }
 

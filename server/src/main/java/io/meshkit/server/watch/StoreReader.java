@@ -121,7 +121,8 @@ final class StoreReader {
                 watcher.fail(new RegistryException(error));
             }
             case HistoricalView.Result.Ahead(long aheadRevision) ->
-                throw new IllegalStateException("the state went back from revision " + aheadRevision);
+                throw new IllegalStateException(
+                        "cannot send a watch's initial state: the store is behind revision " + aheadRevision);
         }
     }
 

@@ -36,7 +36,7 @@ public final class CallStream {
     public static final Context.Key<CallStream> CURRENT = Context.key("stream");
 
     private static final String NO_STREAM_MEMORY =
-            "the node has no memory for more streams, and this connection is among its heaviest users";
+            "the node has no memory for more streams, and this connection is among those that use the most";
 
     /** Reading pauses while this many bytes of messages wait for the service. */
     private static final int READ_AHEAD_BYTES = 64 << 10;
