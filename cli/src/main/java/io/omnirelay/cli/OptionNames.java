@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -35,10 +37,13 @@ final class OptionNames {
             return detail;
         }
         String message = detail.getMessage();
-        return detail.toBuilder()
-                .setMessage(
-                        message.contains(field) ? message.replace(field, option.get()) : option.get() + ": " + message)
-                .build();
+        // A field such as "id" or "name" can also occur inside other words, or later as an ordinary word.
+        Pattern wholeField = Pattern.compile("(?<![\\w-])" + Pattern.quote(field) + "(?!\\w)");
+        Matcher mention = wholeField.matcher(message);
+        String rewritten = mention.find()
+                ? mention.replaceFirst(Matcher.quoteReplacement(option.get()))
+                : option.get() + ": " + message;
+        return detail.toBuilder().setMessage(rewritten).build();
     }
 
     /**

@@ -53,7 +53,7 @@ public final class InformerBuilder<T extends Message> {
         FieldDescriptor watch = request.getDescriptorForType().findFieldByName("watch");
         if (!request.getField(watch).equals(WatchOptions.getDefaultInstance())) {
             throw new IllegalArgumentException(
-                    "the request must not set the field watch, because the informer sets its own watch" + " options");
+                    "the request must not set the field watch, because the informer sets its own watch options");
         }
         // Events need not carry a record's previous version, because the cache already has it.
         this.request = request.toBuilder()

@@ -160,7 +160,7 @@ public final class ContextCommand {
                             names = "--server",
                             paramLabel = "HOST:PORT",
                             description =
-                                    "Query this member, at its HTTPS port, if the file lists no current" + " member.")
+                                    "Query this member, at its HTTPS port, if the file lists no current member.")
                     @Nullable
                     String server)
             throws IOException {

@@ -40,7 +40,7 @@ public final class AddressChecks {
                                 region.getName(),
                                 "the replication configuration for this region is out of date: "
                                         + difference(configuredEndpoints, members),
-                                "Refresh this region's client.yaml, and add the region again at the" + " primary")
+                                "Refresh this region's client.yaml, and add the region again at the primary")
                         .withCommand("omnirelay mesh replication add " + region.getName() + " --from-context FILE"))
                 : Optional.empty();
     }

@@ -170,7 +170,7 @@ public final class FailoverChecks {
                     id,
                     "it has more than " + leases.getGuardExpiriesMax()
                             + " peers, so the mass-expiry guard would prevent a failover if they all failed at once",
-                    "Finalize the upgrade to feature level 5, and keep leases.expiry-guard-hold-max-ms" + " above 0.");
+                    "Finalize the upgrade to feature level 5, and keep leases.expiry-guard-hold-max-ms above 0.");
         }
         return Check.FAILOVER.ok(id, "a target is ready to take over");
     }

@@ -40,7 +40,8 @@ public record Finding(Check check, String subject, Result result, String observa
 
     /** Formats the finding as one line, for commands that print warnings below a table. */
     public String toLine() {
-        return subject + ": " + observation + (help.isEmpty() ? "" : ". " + help)
+        String separator = observation.endsWith(".") ? " " : ". ";
+        return subject + ": " + observation + (help.isEmpty() ? "" : separator + help)
                 + (command.isEmpty() ? "" : ": " + command);
     }
 }

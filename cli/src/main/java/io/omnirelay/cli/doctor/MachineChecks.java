@@ -60,7 +60,7 @@ public final class MachineChecks {
                         .warning(
                                 node,
                                 observation + ", and up to " + peakDemand + " needed",
-                                "Lower limits.connections-max, or raise the limit in the node's systemd" + " unit")
+                                "Lower limits.connections-max, or raise the limit in the node's systemd unit")
                         .withCommand("LimitNOFILE=65536");
     }
 

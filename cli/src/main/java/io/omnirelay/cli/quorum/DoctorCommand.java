@@ -313,7 +313,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     findings.add(Check.UDP
                             .warning(
                                     endpoint.node(),
-                                    "the member is reachable from here over TCP, but not over HTTP/3" + " (UDP)",
+                                    "the member is reachable from here over TCP, but not over HTTP/3 (UDP)",
                                     "Allow UDP traffic to port " + endpoint.httpsPort()
                                             + ". If that is not possible, configure clients to use HTTP/2")
                             .withCommand("OMNIRELAY_TRANSPORT=http2"));

@@ -198,7 +198,7 @@ final class QuorumErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "NODE: '" + node + "' is not a valid node id",
-                "Specify 1 to 63 letters, digits, dots, underscores or dashes, starting with a letter or" + " digit.");
+                "Specify 1 to 63 letters, digits, dots, underscores or dashes, starting with a letter or digit.");
     }
 
     static RegistryException removalNotConfirmed(String action) {

@@ -30,7 +30,7 @@ record Mail(MailTarget target, Path configFile) implements Receiver {
         if (target.getUser().isEmpty() != target.getPasswordFile().isEmpty()
                 || (target.getPlaintext() && !target.getUser().isEmpty())) {
             throw new IllegalArgumentException(
-                    "mail: user and passwordFile must be set together, and cannot be combined with" + " plaintext");
+                    "mail: user and passwordFile must be set together, and cannot be combined with plaintext");
         }
         // Parses the addresses only to validate them.
         parseAddress(target.getFrom());

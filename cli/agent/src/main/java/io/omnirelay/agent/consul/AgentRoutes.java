@@ -118,7 +118,7 @@ final class AgentRoutes {
         if (oldConsul == null) {
             return Reply.text(cause.reply().status(), reason);
         }
-        log.accept("forwarding a registration to Consul only, so the registry will not list it:  " + reason);
+        log.accept("forwarding a registration to Consul only, so the registry will not list it: " + reason);
         return oldConsul.passOn(request, reason);
     }
 

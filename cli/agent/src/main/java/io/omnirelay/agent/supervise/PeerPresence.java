@@ -102,7 +102,7 @@ final class PeerPresence {
             if (e.code().retryable() && System.nanoTime() - deregisterDeadlineNanos < 0) {
                 return false;
             }
-            log.accept("failed to deregister, so the service stays listed until its lease expires:  "
+            log.accept("failed to deregister, so the service stays listed until its lease expires: "
                     + e.detail().getMessage());
         }
         closedAttempt = null;

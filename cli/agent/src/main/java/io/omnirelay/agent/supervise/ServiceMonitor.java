@@ -110,7 +110,7 @@ final class ServiceMonitor implements AutoCloseable {
             // close() was called.
         } catch (RuntimeException e) {
             if (!thread.isInterrupted()) {
-                log.accept("health monitoring has stopped after an unexpected error:  " + e);
+                log.accept("health monitoring has stopped after an unexpected error: " + e);
             }
         } finally {
             deregistrationTime.complete(presence.deregisteredAtNanos());

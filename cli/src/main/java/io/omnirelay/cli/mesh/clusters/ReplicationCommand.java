@@ -152,7 +152,7 @@ public final class ReplicationCommand {
     }
 
     @Command(
-            description = "Detaches this quorum from replication: it keeps its records and accepts all writes. "
+            description = "Detaches this quorum from replication: it keeps its records and accepts all writes."
                     + " The primary must leave last.")
     int leave(@Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {

@@ -61,7 +61,7 @@ final class BulkDrainFlags {
     }
 
     /**
-     * Validates the options. The last argument of each error says what was expected instead.
+     * Validates the options.
      *
      * @param id the peer id argument, if any
      * @throws io.meshkit.api.RegistryException INVALID_REQUEST if the options conflict

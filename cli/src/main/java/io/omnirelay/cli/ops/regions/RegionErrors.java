@@ -17,7 +17,7 @@ final class RegionErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "replication between regions is not set up on this quorum",
-                "To start it with this quorum as the primary, run: omnirelay mesh replication start" + " REGION");
+                "To start it with this quorum as the primary, run: omnirelay mesh replication start REGION");
     }
 
     static RegistryException inAnotherReplication(RegionState follower) {

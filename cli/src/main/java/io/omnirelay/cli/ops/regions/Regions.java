@@ -98,7 +98,7 @@ public final class Regions {
             } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
                 warnings.add(name + " is invalidated: it stopped replicating because it has "
                         + formatChangeCount(state.getLostRecords())
-                        + " that the primary lacks. To discard such changes and follow the primary, run:"
+                        + " that the primary lacks. To move such changes to a file and follow the primary, run:"
                         + " omnirelay mesh replication rejoin " + name);
             } else if (!state.getTrouble().isEmpty()) {
                 warnings.add((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble());

@@ -114,7 +114,7 @@ public final class ReplicationTexts {
         for (PreflightCheck check : checks) {
             Prose.wrapAfter(
                     String.format(Locale.ROOT, row, Visible.escapeLine(check.getName()), result(check)),
-                    check.getWarning() ? check.getFound() + "; " + check.getHint() : check.getFound(),
+                    check.getWarning() ? check.getFound() + ". " + check.getHint() : check.getFound(),
                     out);
         }
     }

@@ -59,7 +59,7 @@ record WatchSpec(MethodDescriptor<Message, WatchResponse> method, Message reques
                 return field;
             }
         }
-        throw new IllegalArgumentException("expected a watch request, but got  "
+        throw new IllegalArgumentException("expected a watch request, but got "
                 + request.getDescriptorForType().getFullName());
     }
 }

@@ -58,7 +58,7 @@ final class RegistryBeans implements ApplicationContextInitializer<GenericApplic
                 && bean.getClass().equals(MeshKitClient.class)
                 && !registry.context().endpoints().containsAll(client.endpoints())) {
             String problem =
-                    "The client " + name + " has endpoints other than the test registry's:  " + client.endpoints()
+                    "The client " + name + " has endpoints other than the test registry's: " + client.endpoints()
                             + ". Disable the MeshKitClientCustomizer that adds these endpoints, for example with @Profile.";
             client.close();
             throw new IllegalStateException(problem);
