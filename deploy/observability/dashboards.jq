@@ -74,24 +74,24 @@ def dashboard($title; $panels): {
             "left": "sum(increase(meshkit_lease_expiries_total{JOB}[10m]))"})
     ]),
     leadership: dashboard("Leadership"; [
-        panel("Leader"; "short"; "The node whose line is 1 leads. A gap is a time in which nothing could be written."; {
+        panel("Leader"; "short"; "1: the node is the leader. While there is no leader, nothing can be written."; {
             "{{instance}}": "meshkit_raft_role{JOB, role=\"leader\"}"}),
-        panel("Term"; "short"; "Each step is an election. It outlives restarts."; {
+        panel("Term"; "short"; "Each step is an election. A restart does not reset the term."; {
             "{{job}}": "max by (job) (meshkit_raft_term{JOB})"}),
         panel("Who starts elections"; "short"; "In the last ten minutes. If it is always the same node, that node is cut off or slow. If the nodes differ, the leader is."; {
             "{{instance}}": "increase(meshkit_raft_elections_total{JOB}[10m])",
             "{{instance}}, the leader's process was gone": "increase(meshkit_raft_early_elections_total{JOB}[10m])"}),
-        panel("Silence of followers"; "s"; "Time since the leader has heard from each."; {
+        panel("Time since last contact with followers"; "s"; "Time since the leader has heard from each."; {
             "{{follower}}": "max by (follower) (meshkit_raft_follower_silence_seconds{JOB})"}),
         panel("Revisions behind the most advanced node"; "short"; "Nodes are not scraped at the same moment, so a busy quorum always shows some lag. A line that rises is a node that does not keep up."; {
             "{{instance}}": "max by (job) (meshkit_revision{JOB}) - on (job) group_right meshkit_revision{JOB}"}),
-        panel("Members in trouble"; "short"; "1: it lags without progress, has no vote, or recovers lost data."; {
+        panel("Unhealthy members"; "short"; "1: it lags without progress, has no vote, or recovers lost data."; {
             "{{instance}}": "meshkit_raft_troubled{JOB}"}),
-        panel("From the leader to a follower and back, 99 %"; "s"; "Includes the follower's disk write."; {
+        panel("Round-trip time to followers, 99 %"; "s"; "Includes the follower's disk write."; {
             "{{follower}}": "max by (follower) (meshkit_raft_follower_append_duration_seconds{JOB, quantile=\"0.99\"})"}),
         panel("Changes of leader in scopes"; "short"; "Leaderships of the applications. In the last ten minutes."; {
             "changes": "max(increase(mesh_leadership_transitions_total{JOB}[10m]))",
-            "refused, because the sender no longer led": "max(increase(mesh_leadership_split_brain_total{JOB}[10m]))"}),
+            "refused, because the sender was no longer the leader": "max(increase(mesh_leadership_split_brain_total{JOB}[10m]))"}),
         panel("Scopes without a leader, 99 %"; "s"; "How long a scope had no leader before one was elected."; {
             "{{job}}": "histogram_quantile(0.99, sum by (le, job) (rate(mesh_leadership_election_duration_seconds_bucket{JOB}[10m])))"})
     ]),
@@ -104,14 +104,14 @@ def dashboard($title; $panels): {
             "{{region}}, seen by {{job}}": "max by (job, region) (mesh_replication_lag_seconds{JOB})"}),
         panel("Changes behind"; "short"; "A line that rises is a region that does not keep up."; {
             "{{region}}, seen by {{job}}": "max by (job, region) (mesh_replication_lag_records{JOB})"}),
-        panel("Silence of regions"; "s"; "Regions ask each other every second. While one is silent, its lag is as last known."; {
+        panel("Time since last contact with regions"; "s"; "Regions poll each other every second. While one does not respond, its last known lag is shown."; {
             "{{region}}, seen by {{job}}": "min by (job, region) (mesh_replication_silent_seconds{JOB})"}),
         panel("Writes stopped"; "short"; "1: clients cannot change replicated records. Most failovers end between two scrapes."; {
             "{{job}}: fenced": "max by (job) (mesh_replication_fenced{JOB})",
             "{{job}}: failover": "max by (job) (mesh_replication_failing_over{JOB})"}),
         panel("Records copied"; "wps"; "By the leader of each following region."; {
             "{{job}}": "sum by (job) (rate(mesh_replication_records_total{JOB}[$__rate_interval]))"}),
-        panel("Replication restarts"; "short"; "In the last ten minutes. A backfill copies everything: the region was new, rejoined, or away for longer than the journal reaches."; {
+        panel("Replication restarts"; "short"; "In the last ten minutes. A backfill copies everything: the region was new, rejoined, or disconnected for longer than the journal's retention."; {
             "{{job}}: failures": "sum by (job) (increase(mesh_replication_failures_total{JOB}[10m]))",
             "{{job}}: backfills": "sum by (job) (increase(mesh_replication_backfills_total{JOB}[10m]))"}),
         panel("Lost changes"; "short"; "Changes of an invalidated region that the primary lacks. Shown until you run: omnirelay mesh replication rejoin"; {
@@ -123,7 +123,7 @@ def dashboard($title; $panels): {
     shards: dashboard("Shards and rebalancing"; [
         panel("Namespaces by state"; "short"; "As in: omnirelay mesh shards rebalance status"; {
             "{{state}}": "sum by (state) (meshkit_rebalance_state{JOB})"}),
-        panel("Shards that are moving or have no owner"; "short"; "Moving: the holder has not released the shard yet. Without an owner: nobody works on them."; {
+        panel("Shards that are moving or have no owner"; "short"; "Moving: the holder has not released the shard yet. Without an owner: no worker processes the shard."; {
             "moving": "sum(meshkit_rebalance_shards_in_flight{JOB})",
             "without an owner": "sum(meshkit_rebalance_shards_unowned{JOB})"}),
         panel("Duration of plans, 90 %"; "s"; "Plans that finished in the last hour."; {
@@ -164,7 +164,7 @@ def dashboard($title; $panels): {
         panel("Data directories"; "bytes"; "Store, Raft log and snapshots."; {
             "{{instance}}": "meshkit_data_bytes{JOB}",
             "{{instance}}, log": "meshkit_raft_log_closed_bytes{JOB} + meshkit_raft_log_open_bytes{JOB}"}),
-        panel("Making entries durable, 99 %"; "s"; "The time that a disk sync takes. Every mutation waits for it on a majority. An idle node shows old values."; {
+        panel("Raft log sync duration, 99 %"; "s"; "The time that a disk sync takes. Every mutation waits for it on a majority. An idle node shows old values."; {
             "{{instance}}": "meshkit_raft_log_sync_duration_seconds{JOB, quantile=\"0.99\"}"}),
         panel("Revisions and log entries"; "wps"; "Under load, one entry carries many changes."; {
             "revisions": "max(rate(meshkit_revisions_applied_total{JOB}[$__rate_interval]))",

@@ -63,14 +63,14 @@ class HostsIT {
                     "-Dhttps.proxyPort=" + proxy.getLocalPort());
             start(1, server(1, flags, "--set", "listen.host=127.0.1.1"));
             start(2, server(2, flags, "--set", "listen.host=127.0.1.2"));
-            awaitLog(2, "StartSequence: ready");
+            awaitLog(2, "StartSequence: Ready");
 
             nodes.get(2).kill();
             start(2, server(2, flags, "--set", "listen.host=127.0.2.2"));
-            awaitLog(2, "StartSequence: started");
+            awaitLog(2, "StartSequence: Started");
             Files.writeString(hosts, Files.readString(hosts).replace("127.0.1.2", "127.0.2.2"));
 
-            awaitLog(2, "StartSequence: ready");
+            awaitLog(2, "StartSequence: Ready");
         }
     }
 
@@ -78,7 +78,7 @@ class HostsIT {
     void changedAddress_isReportedByTheCheckAndByDoctor() throws Exception {
         init("127.0.0.1");
         start(1, server(1, List.of()));
-        awaitLog(1, "StartSequence: ready");
+        awaitLog(1, "StartSequence: Ready");
         assertThat(check()).doesNotContain("stored at");
         nodes.get(1).kill();
 
@@ -111,7 +111,7 @@ class HostsIT {
 
         start(1, command);
 
-        awaitLog(1, "StartSequence: ready");
+        awaitLog(1, "StartSequence: Ready");
     }
 
     private Path quorum() {

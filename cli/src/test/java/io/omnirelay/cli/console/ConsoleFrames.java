@@ -79,7 +79,7 @@ class ConsoleFrames {
                             + open(browser, "replication", "no replication")
                             + open(browser, "transport", "Calls by transport")
                             + open(browser, "audit", "Transact")
-                            + open(browser, "approvals", "No change waits")
+                            + open(browser, "approvals", "No changes are waiting")
                             + open(browser, "access", "mesh.admin everywhere")
                             + search(browser));
             assertThat(browser.complaints()).isEmpty();

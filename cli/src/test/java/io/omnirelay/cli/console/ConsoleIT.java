@@ -187,8 +187,8 @@ class ConsoleIT {
         browser.press("Drain");
         browser.awaitText("--request-approval");
         browser.type("reason", "new disk");
-        browser.press("Ask for approval");
-        browser.awaitText("is asked for");
+        browser.press("Request approval");
+        browser.awaitText("Requested approval");
         visit(admin, "#approvals");
         browser.awaitText("Reject");
         assertThat(browser.text()).contains("0 of 1").doesNotContain("Approve");
@@ -204,7 +204,7 @@ class ConsoleIT {
         browser.awaitText("Resume");
 
         visit(admin, "#approvals");
-        browser.awaitText("No change waits");
+        browser.awaitText("No changes are waiting");
         cli.ok(
                 "mesh",
                 "peers",
@@ -221,13 +221,13 @@ class ConsoleIT {
         assertThat(browser.text()).contains("<img src=x", "seen the graphs");
         assertThat(Accessibility.faults(browser)).isEmpty();
         browser.act("Reject", "not today after all");
-        browser.awaitText("No change waits");
+        browser.awaitText("No changes are waiting");
     }
 
     @Test
     void leader_isShownSinceItsElection() throws Exception {
         visit(admin, "#quorum");
-        browser.awaitText("As node-1 has seen them");
+        browser.awaitText("Observed by node-1");
 
         assertThat(Instant.parse(browser.eval("document.querySelector('td time').dateTime")))
                 .isBefore(serving);
@@ -236,7 +236,7 @@ class ConsoleIT {
     @Test
     void ownCalls_areNoUndeclaredDowngrades() throws Exception {
         visit(admin, "#transport");
-        browser.awaitText("are left out");
+        browser.awaitText("are excluded");
         assertThat(browser.text()).doesNotContain("browser");
         browser.follow("Include them");
         browser.awaitText("A web page such as this console");

@@ -103,7 +103,7 @@ class ConsoleRegions {
     private void beRefusedAsAFollower() throws Exception {
         visit("#mesh?peer=a");
         browser.press("Cordon");
-        browser.awaitText("Changes are made in the primary region, us");
+        browser.awaitText("Changes are accepted only in the primary region, us");
         assertThat(browser.eval("document.querySelector('dialog a').href"))
                 .endsWith(":" + (BASE_PORT + 100) + "/console#mesh?peer=a");
         inspect("refusal");

@@ -107,7 +107,7 @@ class ConsoleTasksIT {
         browser.awaitText("This service gets no traffic");
         browser.awaitText("DNS is disabled on node-");
         browser.awaitText("connected to node-1, node-2, node-3");
-        assertThat(browser.text()).contains("cordoned (1 instance)", "Left out: no grpc");
+        assertThat(browser.text()).contains("cordoned (1 instance)", "Excluded: no grpc");
         assertAccessible();
         console.post("/meshkit/peers/billing-1:uncordon", "{}");
         browser.awaitText("1 of 2 instances gets traffic");

@@ -215,7 +215,7 @@ class ReleasedDataIT {
                 .orElseThrow();
         assertThat(quorum.run("mesh", "shards", "delete", NAMESPACE, shard.getShardId(), "--yes")
                         .err())
-                .contains(ErrorCode.FORBIDDEN.name(), "asks for a reason");
+                .contains(ErrorCode.FORBIDDEN.name(), "requires a reason");
 
         quorum.ok("mesh", "quotas", "put", NAMESPACE, "--shards-max", Long.toString(shards));
         Shard anew = shard.toBuilder().setShardId(DELETED_SHARD).clearMeta().build();

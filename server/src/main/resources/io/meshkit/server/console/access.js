@@ -36,7 +36,7 @@ const question = () => html`
       <label>Principal <input name="principal" placeholder="you" spellcheck="false"></label>
       <label>Cluster <input name="clusterId" placeholder="any" spellcheck="false"></label>
       <label>Namespace <input name="namespace" placeholder="any" spellcheck="false"></label>
-      <button type="submit" class="main">Ask</button>
+      <button type="submit" class="main">Check access</button>
     </form>
     <div aria-live="polite">${answer ? verdict(answer) : ''}</div>
   </section>`;

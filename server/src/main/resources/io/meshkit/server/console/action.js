@@ -97,7 +97,7 @@ async function carryOut(event) {
     }));
     const {result} = answer;
     announce(asks
-      ? `Approval ${result.approvalId} is asked for: see Approvals`
+      ? `Requested approval ${result.approvalId}. Track it on the Approvals page.`
       : `${dialog.change.title}: ${result.changed ? `${dialog.change.done ?? 'done'}, revision ${result.revision}` : 'nothing changed'}`);
     close();
     if (!asks) {
@@ -166,7 +166,7 @@ function outcome(dialog) {
     return html`<p class="problem" role="alert">${dialog.problem.message}${dialog.problem.hint ? html`<br><span class="soft">${dialog.problem.hint}</span>` : ''}</p>`;
   }
   if (!dialog.tried) {
-    return html`<p class="soft">Asking the registry…</p>`;
+    return html`<p class="soft">Previewing the change…</p>`;
   }
   const unmet = dialog.tried.result.requirements.filter(each => !each.met);
   return html`
@@ -198,7 +198,7 @@ export function dialog() {
         ${change.commandNote ? html`<p class="soft">${change.commandNote}</p>` : ''}
         <footer>
           <button type="button" @click=${close}>Cancel</button>
-          <button type="submit" class="main" ?disabled=${!ready}>${asksForApproval(current) ? 'Ask for approval' : change.label}</button>
+          <button type="submit" class="main" ?disabled=${!ready}>${asksForApproval(current) ? 'Request approval' : change.label}</button>
         </footer>
       </form>
     </dialog>`;

@@ -30,16 +30,16 @@ function card(approval, me) {
       <h2>${verb} <a href=${link('audit', {kind: 'approval', name: id})}>${id}</a></h2>
       <pre>${approval.mutation}</pre>
       <dl>
-        <dt>Asked by</dt><dd title=${requester}>${isMine ? 'you' : who(requester)}</dd>
+        <dt>Requested by</dt><dd title=${requester}>${isMine ? 'you' : who(requester)}</dd>
         <dt>Policies</dt><dd>${approval.policies.join(', ')}</dd>
         <dt>Approvals</dt><dd><span class=${votes.length >= required ? 'good' : ''}>${votes.length} of ${required}</span>${votes.map(vote => html`
           <div title=${vote.principal}>${who(vote.principal)} <span class="soft">${clock(vote.at)}</span> ${vote.reason}</div>`)}</dd>
         <dt>Ends</dt><dd>${clock(approval.expiresAt)}</dd>
       </dl>
-      ${isMine && votes.length >= required ? html`<p>Make the change again, with the same reason and ticket and the approval ${id}.</p>` : ''}
+      ${isMine && votes.length >= required ? html`<p>Submit the change again, with the same reason and ticket and the approval ${id}.</p>` : ''}
       <div class="actions">
-        ${mayVote ? button(decision(approval, 'Approve', `You agree that ${who(requester)} makes exactly this change, once:`)) : ''}
-        ${button(decision(approval, 'Reject', 'The request is removed, and this change is not made:'))}
+        ${mayVote ? button(decision(approval, 'Approve', `You allow ${who(requester)} to apply exactly this change, once:`)) : ''}
+        ${button(decision(approval, 'Reject', 'The request is removed, and this change is not applied:'))}
       </div>
     </section>`;
 }
@@ -56,7 +56,7 @@ export default {
         <input type="search" aria-label="Search" placeholder="Part of an id or a change" .value=${search()} @input=${e => replace({q: e.target.value})}>
       </div>
       ${approvals.problem ? html`<p class="problem" role="alert">${approvals.problem.message}</p>` : ''}
-      ${found?.approvals.length === 0 ? html`<p class="soft">${search() ? 'No approval matches.' : 'No change waits for an approval.'}</p>` : ''}
+      ${found?.approvals.length === 0 ? html`<p class="soft">${search() ? 'No approval matches.' : 'No changes are waiting for approval.'}</p>` : ''}
       <div class="columns">${found?.approvals.map(each => card(each, me))}</div>
       ${found?.nextCursor ? html`<p class="soft">There are more than these ${SHOWN}: search for yours.</p>` : ''}`;
   },

@@ -101,7 +101,7 @@ export default {
         ${text('verb', 'Verb, as CordonPeer', parameters.verb)}
         ${text('ticket', 'Ticket', parameters.ticket)}
         ${choice('time', 'Any time', Object.entries(SINCE).map(([key, [, title]]) => [key, title]), parameters.time)}
-        ${choice('outcome', 'Made and refused', [['applied', 'Made'], ['denied', 'Refused']], parameters.outcome)}
+        ${choice('outcome', 'Applied and refused', [['applied', 'Applied'], ['denied', 'Refused']], parameters.outcome)}
       </div>
       ${newest.problem ? html`<p class="problem" role="alert">${newest.problem.message}</p>` : ''}
       <div class="split">

@@ -67,7 +67,7 @@ const preview = word => ({rebalancePlan: plan}) => {
       <caption>Moves</caption>
       <thead><tr><th>Shard</th><th>From</th><th>To</th></tr></thead>
       <tbody>${remaining.slice(0, MOVES_MAX).map(move => html`
-        <tr title=${move.reason}><td>${move.shardId}</td><td>${move.fromNodeId || 'nobody'}</td><td>${move.toNodeId}</td></tr>`)}</tbody>
+        <tr title=${move.reason}><td>${move.shardId}</td><td>${move.fromNodeId || 'no owner'}</td><td>${move.toNodeId}</td></tr>`)}</tbody>
     </table>
     ${remaining.length > MOVES_MAX ? html`<p class="soft">and ${plural(remaining.length - MOVES_MAX, 'more move')}</p>` : ''}
     ${stops ? '' : loads(plan)}`;
@@ -104,7 +104,7 @@ const moves = plan => html`
   <table class="list moves">
     <thead><tr><th>Shard</th><th>From</th><th>To</th><th>State</th><th>Why</th><th class="wide">Better by</th></tr></thead>
     <tbody>${plan.moves.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state)).slice(0, MOVES_MAX).map(move => html`
-      <tr><td>${move.shardId}</td><td>${move.fromNodeId || 'nobody'}</td><td>${move.toNodeId}</td>
+      <tr><td>${move.shardId}</td><td>${move.fromNodeId || 'no owner'}</td><td>${move.toNodeId}</td>
         <td class=${move.state === 'failed' ? 'bad' : move.state}>${move.state}</td>
         <td>${move.reason}${move.detail ? html`<div class="soft">${move.detail}</div>` : ''}</td><td class="wide soft">${scores(move)}</td></tr>`)}</tbody>
   </table>
@@ -118,7 +118,7 @@ function planCard(plan, isShown) {
         <a href=${linkWith({plan: isShown ? '' : plan.id})} aria-expanded=${isShown}><b>${plan.id}</b></a>
         <span class=${plan.state === 'failed' ? 'bad' : ''}>${plan.state}</span>
         <span>${count(done)} of ${plural(plan.moves.length, 'move')} <meter min="0" max=${Math.max(1, plan.moves.length)} .value=${done} aria-label="Moves that have ended"></meter></span>
-        <span class="soft">${plan.endedAt ? `ended ${ago(plan.endedAt)}` : `made ${clock(plan.createdAt)} by ${who(plan.createdBy)}`}</span>
+        <span class="soft">${plan.endedAt ? `ended ${ago(plan.endedAt)}` : `created ${clock(plan.createdAt)} by ${who(plan.createdBy)}`}</span>
         <span class="actions">${isShown || isOpen(plan) ? STEPS[plan.state].map(word => button(change(plan, word))) : ''}</span>
       </header>
       ${isShown ? moves(plan) : ''}

@@ -100,7 +100,7 @@ function leadership(mine) {
       .sort((a, b) => parseFloat(b.uptime) - parseFloat(a.uptime));
   return witness ? html`
     <section><h2>Leaders</h2>
-      <p class="soft">As ${witness.node} has seen them since its start</p>
+      <p class="soft">Observed by ${witness.node} since it started</p>
       <table class="list"><thead><tr><th>Leader</th><th class="number">Term</th><th>Since</th><th class="number">For</th></tr></thead>
         <tbody>${witness.leaders.map((each, index, all) => html`
           <tr><td class=${each.leader ? '' : 'bad'}>${each.leader || 'none'}</td><td class="number">${each.leader ? count(each.term) : ''}</td>

@@ -46,7 +46,7 @@ async function ask(asked, text) {
     services().then(found => found.map(({name}) => ({kind: 'Service', name, href: link('services', {name})}))),
     get(`meshkit/config?${filter}`).then(found => found.configs.map(({name}) => ({kind: 'Config', name, href: link('config', {name})}))),
     get(`meshkit/leaders?${filter}`).then(found => found.leaderships.map(({scope, leaderId}) => (
-      {kind: 'Lock', name: scope, note: `held by ${leaderId || 'nobody'}`, href: link('workers', {lock: scope})}))),
+      {kind: 'Lock', name: scope, note: leaderId ? `held by ${leaderId}` : 'not held', href: link('workers', {lock: scope})}))),
     get(`meshkit/shards?${filter}`).then(found => found.shards.map(({namespace, shardId}) => (
       {kind: 'Shard', name: `${namespace}/${shardId}`, href: link('shards', {namespace, q: shardId})}))),
   ]);

@@ -96,7 +96,7 @@ function explain({service, endpoints}, live) {
   const shares = sharesOf(service.subsets, name => best.has(name));
   return endpoints.map(endpoint => {
     if (endpoint.leftOut) {
-      return {...endpoint, share: 0, condition: endpoint.down?.reason === 'stopped' ? 'stopped' : 'left', why: `Left out: ${endpoint.leftOut}`};
+      return {...endpoint, share: 0, condition: endpoint.down?.reason === 'stopped' ? 'stopped' : 'left', why: `Excluded: ${endpoint.leftOut}`};
     }
     const group = best.get(endpoint.subset);
     if (endpoint.priority > 0) {

@@ -86,8 +86,8 @@ export default {
       <h1 class="hidden">Transport</h1>
       ${statistics.problem ? html`<p class="problem" role="alert">${statistics.problem.message}</p>` : ''}
       ${found ? html`
-        <p class="soft banner">As ${found.node} has counted since its start. ${plural(pageCalls, 'call')} of web pages such as this console
-          ${withPages ? 'are included' : 'are left out'}. <a href=${linkWith({pages: withPages ? '' : 'yes'})}>${withPages ? 'Leave them out' : 'Include them'}</a></p>
+        <p class="soft banner">Counted by ${found.node} since it started. ${plural(pageCalls, 'call')} from web pages such as this console
+          ${withPages ? 'are included' : 'are excluded'}. <a href=${linkWith({pages: withPages ? '' : 'yes'})}>${withPages ? 'Exclude them' : 'Include them'}</a></p>
         <div class="columns">
           ${shares('Calls by transport', sum(shown.negotiated, 'transport'))}
           ${shares('Downgrades by reason', sum(shown.downgrades, 'reason'), name => REASONS[name] ?? '')}

@@ -27,7 +27,7 @@ const workers = derived(live => {
 
 const peer = id => html`<a href=${link('mesh', {peer: id})}>${id}</a>`;
 const since = time => html`<span title=${clock(time)}>${ago(time)}</span>`;
-const nobody = html`<span class="soft">nobody</span>`;
+const none = html`<span class="soft">none</span>`;
 
 const TABS = {
   locks: {
@@ -38,10 +38,10 @@ const TABS = {
     texts: lock => [lock.scope, lock.kind, lock.leaderId, ...lock.candidates.map(each => each.candidateId)],
     columns: [
       {title: 'Lock', cell: lock => html`<a href=${linkWith({lock: lock.scope})}>${lock.scope}</a>`},
-      {title: 'Held by', cell: lock => lock.leaderId || nobody},
+      {title: 'Held by', cell: lock => lock.leaderId || none},
       {title: 'Since', class: 'wide', cell: lock => (lock.leaderId ? since(lock.issuedAt) : '')},
       {title: 'Fencing token', class: 'wide', cell: lock => (lock.leaderId ? lock.fencingToken : '')},
-      {title: 'Waiting', cell: lock => lock.candidates.map(each => each.candidateId).join(', ') || nobody},
+      {title: 'Waiting', cell: lock => lock.candidates.map(each => each.candidateId).join(', ') || none},
     ],
   },
   workers: {
@@ -69,7 +69,7 @@ const TABS = {
       {title: 'Held by', cell: shard => peer(shard.holder.nodeId)},
       {title: 'Since', class: 'wide', cell: shard => since(shard.holder.since)},
       {title: 'Fencing token', class: 'wide', cell: shard => shard.holder.epoch},
-      {title: 'Waiting', cell: shard => (shard.owner && shard.owner !== shard.holder.nodeId ? peer(shard.owner) : nobody)},
+      {title: 'Waiting', cell: shard => (shard.owner && shard.owner !== shard.holder.nodeId ? peer(shard.owner) : none)},
     ],
   },
 };
@@ -80,7 +80,7 @@ const lockPanel = (lock, scope) => html`
     <h2 id="lock">${scope}</h2>
     ${lock ? html`
       <dl>
-        <dt>Held by</dt><dd>${lock.leaderId || nobody}</dd>
+        <dt>Held by</dt><dd>${lock.leaderId || none}</dd>
         ${lock.leaderId ? html`
           <dt>Since</dt><dd>${clock(lock.issuedAt)} <span class="soft">${ago(lock.issuedAt)}</span></dd>
           <dt>Lease TTL</dt><dd>${lock.ttl}</dd>` : ''}
@@ -89,7 +89,7 @@ const lockPanel = (lock, scope) => html`
         ${Object.keys(lock.leaderLabels).length ? html`<dt>Labels</dt><dd>${Object.entries(lock.leaderLabels).map(pair => html`<span class="tag">${pair.join('=')}</span>`)}</dd>` : ''}
       </dl>
       <h3>Waiting, in order</h3>
-      ${lock.candidates.length ? html`<ol>${lock.candidates.map(each => html`<li>${each.candidateId} <span class="soft">since ${clock(each.queuedAt)}</span></li>`)}</ol>` : html`<p class="soft">Nobody is waiting.</p>`}
+      ${lock.candidates.length ? html`<ol>${lock.candidates.map(each => html`<li>${each.candidateId} <span class="soft">since ${clock(each.queuedAt)}</span></li>`)}</ol>` : html`<p class="soft">No candidates are waiting.</p>`}
       <p><a href=${link('audit', {kind: 'leadership', name: scope})}>Earlier holders</a></p>` : html`<p class="soft">There is no such lock.</p>`}
   </aside>`;
 
