@@ -176,7 +176,7 @@ class ClockJumpTest {
         quorum.startInJvm(FIRST);
         quorum.awaitReady(FIRST);
 
-        assertThat(warnings(FIRST)).singleElement().asString().contains("log time is", "repair-clock");
+        assertThat(warnings(FIRST)).singleElement().asString().contains("in the Raft log are", "repair-clock");
         assertRefused(() -> write(appToken), ErrorCode.UNAUTHENTICATED);
         assertRefused(() -> repair(appToken, RepairClockRequest.newBuilder()), ErrorCode.FORBIDDEN);
         assertRefused(

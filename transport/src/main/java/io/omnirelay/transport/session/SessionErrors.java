@@ -42,9 +42,9 @@ final class SessionErrors {
         return Status.RESOURCE_EXHAUSTED.withDescription("the request metadata exceeds " + bytesMax + " bytes");
     }
 
-    static Status responseTooLarge(int bytes, int bytesMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("the response has " + bytes
-                + " bytes, but the client accepts at most " + bytesMax + " bytes, including framing");
+    // Clients recognize "exceeds maximum size". Otherwise they would assume overload, and that nothing was applied.
+static Status responseTooLarge(int bytes, int bytesMax) {
+return Status.RESOURCE_EXHAUSTED.withDescription("the response of " + bytes + " bytes exceeds maximum size " + bytesMax + " of the client, which includes framing");
     }
 
     static RegistryException tooManyCalls(int callsMax) {
