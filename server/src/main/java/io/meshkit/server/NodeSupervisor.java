@@ -177,7 +177,10 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                 }
                 if (!LostData.mayBeRepairedByRestart(corruption) || runningNode == null) {
                     damage = corruption;
-                    LOG.error("CORRUPTION: {}. This node stops serving", corruption.getMessage());
+                    LOG.error(
+                            "CORRUPTION: {}. This node stops serving clients, and will try to repair"
+                                    + " itself from the other members. Check its disk",
+                            corruption.getMessage());
                     repairIfDamaged();
                     return;
                 }
@@ -209,8 +212,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                 return;
             } catch (RuntimeException e) {
                 LOG.warn(
-                        "Failed to keep this corrupted node voting until a repair is safe;"
-                                + " restarting it for repair now",
+                        "Failed to keep this corrupted node voting until the other members can do without"
+                                + " it; restarting it for repair now. To check that they still have a majority, run:"
+                                + " omnirelay quorum status",
                         e);
             } finally {
                 quarantineEnded.complete(null);
@@ -263,7 +267,10 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                     return;
                 }
                 if (tryRecordRestart(System.nanoTime())) {
-                    LOG.warn("This node is restarting itself: {}", reason);
+                    LOG.warn(
+                            "This node is restarting itself: {}. It serves no clients until it is ready"
+                                    + " again; no action is needed unless this repeats",
+                            reason);
                     restartOnPurpose();
                     return;
                 }

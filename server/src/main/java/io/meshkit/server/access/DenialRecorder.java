@@ -111,7 +111,10 @@ public final class DenialRecorder implements AutoCloseable {
         } catch (RegistryException e) {
             LOG.debug("Failed to record denied attempts; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("Failed to record denied attempts; will retry", e);
+            LOG.error(
+                    "Failed to record denied attempts in the audit history; will retry. Access control is"
+                            + " still enforced. If this repeats, report it as a bug",
+                    e);
         }
     }
 
@@ -120,7 +123,10 @@ public final class DenialRecorder implements AutoCloseable {
                 .mapToLong(DeniedAttempt::getCount)
                 .sum();
         unrecordedCounter.inc(attemptCount);
-        LOG.warn("Failed to record {} denied attempts in the audit history: {}", attemptCount, reason);
+        LOG.warn(
+                "Failed to record {} denied attempts in the audit history: {}. The calls were denied, but"
+                        + " the history will not show them",
+                attemptCount, reason);
     }
 
     @Override

@@ -65,7 +65,10 @@ public final class Denials {
         if (now - start > WINDOW_NANOS && windowStart.compareAndSet(start, now)) {
             long unloggedCount = denialsInWindow.getAndSet(0) - LOGGED_PER_WINDOW;
             if (unloggedCount > 0) {
-                LOG.warn("Suppressed the log lines of {} more denied attempts", unloggedCount);
+                LOG.warn(
+                        "Suppressed the log lines of {} more denied attempts to call this node; the"
+                                + " metric meshkit_access_denied_total counts all of them",
+                        unloggedCount);
             }
         }
         if (denialsInWindow.incrementAndGet() <= LOGGED_PER_WINDOW) {

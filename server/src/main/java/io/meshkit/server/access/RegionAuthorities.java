@@ -80,7 +80,8 @@ public final class RegionAuthorities implements AuthenticationProvider {
                         .generateCertificate(storedCa.getCertificate().newInput()));
             } catch (CertificateException e) {
                 LOG.warn(
-                        "Ignoring a workload CA of quorum {}, because its certificate cannot be parsed: {}",
+                        "Ignoring a workload CA of quorum {}, because its certificate cannot be parsed:"
+                                + " {}. Clients with certificates from that CA cannot authenticate in this region",
                         storedCa.getQuorumId(),
                         e.getMessage());
             }

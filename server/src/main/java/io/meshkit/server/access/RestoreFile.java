@@ -69,11 +69,20 @@ public final class RestoreFile {
                 }
                 problem = "it lists no principal with the scope mesh.admin";
             }
-            LOG.error("Ignoring the access restore file {} and renaming it: {}", file, problem);
+            LOG.error(
+                    "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
+                            + " restored; fix the problem and create the file again",
+                    file, problem);
         } catch (ConfigException e) {
-            LOG.error("Ignoring the access restore file {} and renaming it: {}", file, e.problems());
+            LOG.error(
+                    "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
+                            + " restored; fix the problem and create the file again",
+                    file, e.problems());
         } catch (IOException e) {
-            LOG.error("Ignoring the access restore file {} and renaming it: {}", file, e.toString());
+            LOG.error(
+                    "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
+                            + " restored; fix the problem and create the file again",
+                    file, e.toString());
         }
         markRefused();
         return Optional.empty();
@@ -88,7 +97,10 @@ public final class RestoreFile {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.error("Failed to rename the access restore file {}: {}", file, e.toString());
+            LOG.error(
+                    "Failed to rename the access restore file {}: {}. The file was refused; delete or"
+                            + " correct it to stop these errors",
+                    file, e.toString());
         }
     }
 

@@ -49,7 +49,8 @@ public final class TokenUseRecorder implements AutoCloseable {
                         deadlineMs);
                 if (outcome.hasRejection()) {
                     LOG.warn(
-                            "Failed to record the usage of {} tokens: {}",
+                            "Failed to record the usage of {} tokens: {}. The tokens still work, but"
+                                    + " their last-use times may be out of date",
                             batch.uses().size(),
                             outcome.getRejection().getMessage());
                 }
@@ -58,7 +59,10 @@ public final class TokenUseRecorder implements AutoCloseable {
         } catch (RegistryException e) {
             LOG.debug("Failed to record token usage; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("Failed to record token usage; will retry", e);
+            LOG.error(
+                    "Failed to record token usage; will retry. Tokens still work, but their last-use"
+                            + " times may be out of date. If this repeats, report it as a bug",
+                    e);
         }
     }
 

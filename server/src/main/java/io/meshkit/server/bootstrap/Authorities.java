@@ -214,7 +214,10 @@ public final class Authorities {
         }
         failures.stream()
                 .filter(failure -> !problems.contains(failure))
-                .forEach(failure -> LOG.warn("Failed to synchronize the CAs; will retry: {}", failure));
+                .forEach(failure -> LOG.warn(
+                        "Failed to synchronize the CAs; will retry: {}. A CA rotation cannot proceed"
+                                + " meanwhile. If this persists, run: omnirelay quorum ca status",
+                        failure));
         problems = List.copyOf(failures);
     }
 

@@ -131,7 +131,7 @@ final class BootstrapErrors {
     static RegistryException notMember(String node) {
         return RegistryException.of(
                 ErrorCode.FORBIDDEN,
-                node + " is not a member of the quorum",
+                node + " is not a member of the quorum, so its member certificate cannot be renewed",
                 "Add the node to the quorum. Its certificate is then renewed automatically.");
     }
 
@@ -224,16 +224,37 @@ final class BootstrapErrors {
     static RegistryException keyNotShared(String node, CaKind kind) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                node + " does not share the key of the " + kind.displayName,
-                "Check that the node has the key, and that its bootstrap.share-issuing-keys is true.");
+                node + " does not share the key of the " + kind.displayName + ": key sharing is off on that node",
+                "Set bootstrap.share-issuing-keys to true there.");
+    }
+
+    static RegistryException noKeyToShare(String node, CaKind kind) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                node + " has no usable key of the " + kind.displayName + " to share with other members",
+                CA_STATUS_HINT);
     }
 
     static RegistryException keyNotAccepted(String node, CaKind kind) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
+                node + " cannot store the key of the " + kind.displayName + ": key sharing is off on that node",
+                "Set bootstrap.share-issuing-keys to true there. " + CA_STATUS_HINT);
+    }
+
+    static RegistryException keyWithheld(String node, CaKind kind) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
                 node + " cannot store the key of the " + kind.displayName
-                        + ": key sharing is off on that node, or it does not trust that CA",
-                CA_STATUS_HINT);
+                        + ": its configured key file was deleted, which keeps that key off the node",
+                "Restore the file or remove its setting if the node should hold the key. " + CA_STATUS_HINT);
+    }
+
+    static RegistryException keyOfUntrustedCa(String node, CaKind kind) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                node + " cannot store the key of the " + kind.displayName + ": it does not trust that CA",
+                "Retry when the CA rotation has added the new CA on every member. " + CA_STATUS_HINT);
     }
 
     static RegistryException keyNotStored(String node, CaKind kind, Exception cause) {
@@ -352,7 +373,7 @@ final class BootstrapErrors {
 
     static RegistryException noKeyHolder(CaKind kind) {
         return rotationBlocked(
-                "no member accepts the key of the " + kind.displayName,
+                "cannot rotate the CA: no member accepts the key of the " + kind.displayName,
                 "Set bootstrap.share-issuing-keys to true on a member");
     }
 

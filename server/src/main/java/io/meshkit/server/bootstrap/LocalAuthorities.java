@@ -180,7 +180,9 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
                         .setCertificate(signingKey.pem())
                         .setPrivateKey(signingKey.authority().root().privateKeyPem())
                         .build())
-                .orElseThrow(() -> BootstrapErrors.keyNotShared(config.node(), kind));
+                .orElseThrow(() -> config.bootstrap().sharesKeys()
+                        ? BootstrapErrors.noKeyToShare(config.node(), kind)
+                        : BootstrapErrors.keyNotShared(config.node(), kind));
     }
 
     /**
@@ -190,8 +192,13 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
      */
     synchronized void store(IssuingKey key) {
         CaKind kind = CaKind.of(key.getKind());
-        if (!acceptsKeys(kind) || !kind.trustFile(config).trusts(parse(key.getCertificate()))) {
-            throw BootstrapErrors.keyNotAccepted(config.node(), kind);
+        if (!acceptsKeys(kind)) {
+            throw config.bootstrap().sharesKeys()
+                    ? BootstrapErrors.keyWithheld(config.node(), kind)
+                    : BootstrapErrors.keyNotAccepted(config.node(), kind);
+        }
+        if (!kind.trustFile(config).trusts(parse(key.getCertificate()))) {
+            throw BootstrapErrors.keyOfUntrustedCa(config.node(), kind);
         }
         try {
             new ReceivedKeys(config, kind).store(key.getCertificate(), key.getPrivateKey());

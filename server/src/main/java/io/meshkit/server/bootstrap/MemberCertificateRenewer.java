@@ -127,7 +127,7 @@ final class MemberCertificateRenewer {
             return Math.max(intervalMs, retryDelayMs());
         } catch (RuntimeException e) {
             if (!closed) {
-                LOG.error("Failed to renew this member's certificate; will retry", e);
+                LOG.error("Failed to renew this member's certificate; will retry. {}", expiryNotice(), e);
             }
             return PAUSE_MS_MAX;
         }
@@ -136,9 +136,15 @@ final class MemberCertificateRenewer {
     /** Logs each distinct failure only once, because a long-lived certificate may be due for a year. */
     private void warnOnce(String reason) {
         if (!closed && !reason.equals(lastWarning)) {
-            LOG.warn("Failed to renew this member's certificate; will retry: {}", reason);
+            LOG.warn("Failed to renew this member's certificate; will retry: {}. {}", reason, expiryNotice());
             lastWarning = reason;
         }
+    }
+
+    private String expiryNotice() {
+        return "The other members refuse this node once the certificate has expired"
+                + (expiryMs == 0 ? "" : " (at " + Instant.ofEpochMilli(expiryMs) + ")")
+                + ". If this persists, run: omnirelay quorum ca status";
     }
 
     /** Returns the delay before a retry. After expiry it is the maximum, because only an operator can help then. */

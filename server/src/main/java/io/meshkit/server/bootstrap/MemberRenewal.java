@@ -74,7 +74,11 @@ public final class MemberRenewal implements AutoCloseable {
             authorities.synchronize();
         } catch (RuntimeException e) {
             if (!loop.isClosed()) {
-                LOG.error("Failed to synchronize the CAs with the other members; will retry", e);
+                LOG.error(
+                        "Failed to synchronize the CAs with the other members; will retry. This node may"
+                                + " lack new CAs and their keys meanwhile. If this repeats, run: omnirelay quorum ca"
+                                + " status",
+                        e);
             }
         }
     }

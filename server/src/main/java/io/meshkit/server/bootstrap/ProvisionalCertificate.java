@@ -53,7 +53,8 @@ public final class ProvisionalCertificate {
             issue(config, now);
         } catch (RegistryException | IOException | GeneralSecurityException e) {
             LOG.warn(
-                    "Failed to replace this member's unusable certificates, so it may be unable to rejoin: {}",
+                    "Failed to replace this member's unusable certificates, so it may be unable to"
+                            + " rejoin: {}. Fix the cause and restart the node",
                     e.getMessage());
         }
     }
@@ -102,8 +103,9 @@ public final class ProvisionalCertificate {
             MemberCredentials.ofClientPort(config)
                     .replace(clientPortCertificate, key, Pem.encode(provisionalCertificate));
         }
-        LOG.warn("This member's certificates have expired or are no longer trusted;"
-                + " using a provisional certificate until the member has rejoined the quorum");
+        LOG.warn(
+                "This member's certificates have expired or are no longer trusted; using a provisional"
+                        + " certificate until the member has rejoined the quorum, when it renews them automatically");
     }
 
     private static boolean isUsable(X509Certificate certificate, TrustFile trust, Instant now) {

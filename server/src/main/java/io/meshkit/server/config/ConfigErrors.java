@@ -42,7 +42,7 @@ final class ConfigErrors {
     }
 
     static String alias(String location) {
-        return location + ": aliases are not supported";
+        return location + ": aliases are not supported; replace the YAML alias (*name) with its value";
     }
 
     static String complexKey(String location) {
@@ -143,8 +143,9 @@ final class ConfigErrors {
         return "dns.domain: must be a domain name of at most 100 characters, such as mesh.internal";
     }
 
-    static String connectionWindowTooSmall() {
-        return "http3.connection-window-bytes must be at least http3.stream-window-bytes";
+    static String connectionWindowTooSmall(int bytes, int min) {
+        return "http3.connection-window-bytes must be at least http3.stream-window-bytes (" + min + "), but is "
+                + bytes;
     }
 
     static String emptyTimeoutRange(String name) {
@@ -156,8 +157,9 @@ final class ConfigErrors {
         return String.join(" and ", missing) + ": missing; set all replication settings, or none";
     }
 
-    static String writeBufferTooLarge() {
-        return "storage.write-buffer-bytes-max must be at most storage.block-cache-bytes";
+    static String writeBufferTooLarge(long bytes, long max) {
+        return "storage.write-buffer-bytes-max must be at most storage.block-cache-bytes (" + max + "), but is "
+                + bytes;
     }
 
     static String invalidTracingEndpoint(String setting) {

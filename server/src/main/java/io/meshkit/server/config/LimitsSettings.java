@@ -189,7 +189,7 @@ final class LimitsSettings {
         int streamWindowBytes = (int) values.number("http3.stream-window-bytes");
         int connectionWindowBytes = (int) values.number("http3.connection-window-bytes");
         if (connectionWindowBytes < streamWindowBytes) {
-            problems.add(ConfigErrors.connectionWindowTooSmall());
+            problems.add(ConfigErrors.connectionWindowTooSmall(connectionWindowBytes, streamWindowBytes));
         }
         return new Http3Options(
                 values.isEnabled("http3.enabled"),

@@ -116,7 +116,7 @@ final class StorageSettings {
         long cacheBytes = values.number("storage.block-cache-bytes");
         long writeBufferBytes = values.number("storage.write-buffer-bytes-max");
         if (writeBufferBytes > cacheBytes) {
-            problems.add(ConfigErrors.writeBufferTooLarge());
+            problems.add(ConfigErrors.writeBufferTooLarge(writeBufferBytes, cacheBytes));
         }
         return new RocksDbOptions(
                 cacheBytes,

@@ -132,9 +132,11 @@ public final class Discovery implements ApplyListener, AutoCloseable {
                 throw new RegistryException(error);
             });
             RegionRole role = RegionStates.row(view).getRole();
-            // The region is still copying the primary's records, or has diverged from them in a forced failover.
-            if (role == RegionRole.REGION_ROLE_BACKFILLING || role == RegionRole.REGION_ROLE_INVALIDATED) {
-                throw DiscoveryErrors.regionNotInSync();
+            if (role == RegionRole.REGION_ROLE_BACKFILLING) {
+                throw DiscoveryErrors.regionStillCopying();
+            }
+            if (role == RegionRole.REGION_ROLE_INVALIDATED) {
+                throw DiscoveryErrors.regionDiverged();
             }
             return catalog.update(view, pendingChanges);
         }
@@ -167,7 +169,10 @@ public final class Discovery implements ApplyListener, AutoCloseable {
         } catch (RegistryException e) {
             LOG.debug("Failed to refresh services: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("Failed to refresh services; will retry", e);
+            LOG.warn(
+                    "Failed to refresh services; will retry. This node's xDS, DNS and Prometheus"
+                            + " discovery may be out of date meanwhile. If this repeats, report it as a bug",
+                    e);
         }
         return false;
     }

@@ -14,11 +14,17 @@ final class DiscoveryErrors {
 
     // Catalog
 
-    static RegistryException regionNotInSync() {
+    static RegistryException regionStillCopying() {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "this region cannot serve discovery,"
-                        + " because it is still copying the primary's records or has diverged from them",
+                "this region cannot serve discovery, because it is still copying the primary's records",
+                "Retry later or in another region. For details, run: omnirelay mesh replication status");
+    }
+
+    static RegistryException regionDiverged() {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "this region cannot serve discovery, because its records have diverged from the primary's",
                 "Retry in another region. For details, run: omnirelay mesh replication status");
     }
 
@@ -46,7 +52,8 @@ final class DiscoveryErrors {
     static RegistryException peersTooLarge(long bytesMax) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the oversized peer records of the requested services exceed " + bytesMax + " bytes in total",
+                "cannot list the Prometheus targets: the peer records of the requested services exceed "
+                        + bytesMax + " bytes in total",
                 FEWER_SERVICES_HINT);
     }
 }

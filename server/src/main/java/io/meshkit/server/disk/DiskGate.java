@@ -57,7 +57,8 @@ public final class DiskGate {
         low = min > 0 && currentFreeBytes < limit + currentCompactionBytes;
         if (low && !wasLow) {
             LOG.warn(
-                    "Disk space is low ({}); while this node is the leader, mutations that add data are refused",
+                    "Disk space is low ({}); while this node is the leader, mutations that add data are"
+                            + " refused. Free up or add disk space",
                     describeShortage());
         } else if (wasLow && !low) {
             LOG.info("Disk space is no longer low: {} bytes free", currentFreeBytes);
@@ -77,8 +78,9 @@ public final class DiskGate {
         majorityHasRoom = membersWithLowDisk == 0 || membersWithSpace >= majority;
         if (hadRoom && !majorityHasRoom) {
             LOG.warn(
-                    "Disk space is low on {} other members;"
-                            + " mutations that add data are refused until a majority has enough space",
+                    "Disk space is low on {} other members; mutations that add data are refused until a"
+                            + " majority has enough space. Free up or add disk space there. To find the members,"
+                            + " run: omnirelay doctor",
                     membersWithLowDisk);
         } else if (!hadRoom && majorityHasRoom) {
             LOG.info("A majority of the members has enough disk space again");

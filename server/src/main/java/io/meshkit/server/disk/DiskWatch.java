@@ -55,7 +55,10 @@ public final class DiskWatch {
         try {
             check();
         } catch (RuntimeException e) {
-            LOG.error("Failed to check free disk space; will retry", e);
+            LOG.error(
+                    "Failed to check free disk space; will retry. Meanwhile this node may not notice that"
+                            + " a disk is filling up. If this repeats, check the disk of the data directory",
+                    e);
         }
         Pause.sleep(intervalMs);
     }

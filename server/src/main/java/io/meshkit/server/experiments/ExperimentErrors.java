@@ -30,7 +30,7 @@ final class ExperimentErrors {
     static RegistryException targetNotLeader(String leader) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "only the leader can transfer leadership",
+                "the experiment must target the leader, because only the leader can transfer leadership",
                 "Specify " + leader + " as the experiment's only target.");
     }
 }

@@ -167,7 +167,9 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
                         step();
                     } catch (RuntimeException e) {
                         LOG.warn(
-                                "Failed to run the next step of chaos experiment {}; will retry: {}",
+                                "Failed to run the next step of chaos experiment {}; will retry: {}. The"
+                                        + " fault lasts no longer than planned. To check the experiment, run:"
+                                        + " omnirelay mesh experiments status",
                                 experiment.getNumber(),
                                 e.getMessage());
                     }

@@ -96,7 +96,11 @@ final class CheckpointSender {
             }
             transfer.observer.onCompleted();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("Failed to send a checkpoint to another member", e);
+            LOG.warn(
+                    "Failed to send a checkpoint (a copy of this node's data) to another member, which"
+                            + " cannot catch up until a transfer succeeds. If this repeats, check this node's disk"
+                            + " and the network",
+                    e);
             transfer.fail(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -11,7 +11,7 @@ import io.meshkit.v1.ErrorDetail;
 /** Creates the errors of calls between members. */
 final class InternodeErrors {
     static final String FORMER_MEMBER_HINT =
-            "Stop that node, and replace its directory with the one that omnirelay quorum" + " recover wrote for it.";
+            "Stop that node, and replace its directory with the one that omnirelay quorum recover wrote for it.";
 
     private InternodeErrors() {}
 
@@ -24,18 +24,32 @@ final class InternodeErrors {
                 "Retry in a moment.");
     }
 
-    static ErrorDetail memberTimedOut(ErrorDetail timeout) {
+    static ErrorDetail memberTimedOut(NodeId member, ErrorDetail timeout) {
         return timeout.toBuilder()
-                .setMessage("another member did not answer in time")
+                .setMessage("member " + member + " did not answer in time")
                 .setHint(Waits.RETRY_HINT)
                 .build();
     }
 
-    static RegistryException notMember(String caller) {
+    static RegistryException invalidNodeCertificate() {
         return RegistryException.of(
                 ErrorCode.NO_LEADER,
-                caller + " is not a member of this quorum, or its certificate was revoked",
-                "Check the node's certificate. To add a new node, run: omnirelay quorum members add");
+                "a call between members was refused, because the calling node has no valid member certificate",
+                "Check that the calling node's tls.raft.certificate is for this quorum and has not expired.");
+    }
+
+    static RegistryException certificateRevoked(NodeId caller) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                caller + " may not call the other members, because its certificate was revoked",
+                "Use another node, and replace " + caller + " with a new member.");
+    }
+
+    static RegistryException notMember(NodeId caller) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                caller + " is not a member of this quorum, so its call to a member was refused",
+                "Use another node. To add a new node, run: omnirelay quorum members add");
     }
 
     static RegistryException formerMember(ErrorCode code) {
@@ -115,7 +129,7 @@ final class InternodeErrors {
     static RegistryException senderBusy() {
         return RegistryException.of(
                 ErrorCode.OVERLOADED,
-                "another member is fetching a checkpoint from the same node",
+                "the node sends one checkpoint (a copy of its data) at a time, and another member is fetching one",
                 "Retry when that transfer has finished.");
     }
 
@@ -128,6 +142,8 @@ final class InternodeErrors {
 
     static RegistryException checkpointNotSent(Exception cause) {
         return RegistryException.of(
-                ErrorCode.INTERNAL, "the checkpoint could not be sent", "See the log of the sending member.", cause);
+                ErrorCode.INTERNAL,
+                "the checkpoint (a copy of the data for a member that is catching up) could not be sent",
+                "See the log of the sending member.", cause);
     }
 }

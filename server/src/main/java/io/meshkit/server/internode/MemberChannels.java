@@ -116,6 +116,7 @@ public final class MemberChannels implements AutoCloseable {
             NodeId member, MethodDescriptor<Q, R> method, Q request, long timeoutMs, CallOptions options) {
         try {
             return UnaryCalls.call(
+                    member,
                     channelTo(member),
                     method,
                     request,
@@ -142,7 +143,10 @@ public final class MemberChannels implements AutoCloseable {
         try {
             checkAll();
         } catch (RuntimeException e) {
-            LOG.error("Failed to check the connections to the other members; will retry", e);
+            LOG.error(
+                    "Failed to check the connections to the other members; will retry. A dead connection"
+                            + " may be replaced late meanwhile. If this repeats, report it as a bug",
+                    e);
         }
     }
 
@@ -171,14 +175,15 @@ public final class MemberChannels implements AutoCloseable {
                 link.channel().shutdownNow();
                 onSilence.accept(member);
             } else if (silentChecks % CHECKS_BEFORE_PING == 0 && state == ConnectivityState.READY) {
-                ping(link.channel());
+                ping(member, link.channel());
             }
         }
     }
 
     /** Sends a cheap request. Any response counts as a sign of life. */
-    private static void ping(ManagedChannel channel) {
+    private static void ping(NodeId member, ManagedChannel channel) {
         var unused = UnaryCalls.call(
+                member,
                 channel,
                 NodeServiceGrpc.getCurrentTermMethod(),
                 CurrentTermRequest.getDefaultInstance(),

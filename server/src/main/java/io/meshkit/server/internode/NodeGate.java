@@ -79,7 +79,9 @@ final class NodeGate implements ServerInterceptor {
             // Use NO_LEADER, which tells the calling node's client that nothing was done and it may try another node.
             return Errors.refuse(
                     call,
-                    InternodeErrors.notMember(caller.map(NodeId::value).orElse("a node without a valid certificate")));
+                    caller.isEmpty()
+                            ? InternodeErrors.invalidNodeCertificate()
+                            : refusalOf(caller.get(), certificate.get()));
         }
         Context context = Context.current().withValues(CALLER, caller.get(), CERTIFICATE, certificate.get());
         return Contexts.interceptCall(
@@ -111,10 +113,16 @@ final class NodeGate implements ServerInterceptor {
         @Override
         public void sendMessage(R part) {
             if (!isAllowed(caller, certificate, CHECKPOINT_METHOD)) {
-                throw InternodeErrors.notMember(caller.value());
+                throw refusalOf(caller, certificate);
             }
             super.sendMessage(part);
         }
+    }
+
+    private RegistryException refusalOf(NodeId caller, X509Certificate certificate) {
+        return revocationCheck.statusOf(certificate) == CertificateStatus.REVOKED
+                ? InternodeErrors.certificateRevoked(caller)
+                : InternodeErrors.notMember(caller);
     }
 
     private boolean isAllowed(NodeId caller, X509Certificate certificate, String method) {

@@ -10,6 +10,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.v1.ErrorDetail;
@@ -28,7 +29,7 @@ final class UnaryCalls {
 
     /** Makes a unary call. The future fails only with RegistryException. */
     static <Q, T> CompletableFuture<T> call(
-            Channel channel, MethodDescriptor<Q, T> method, Q request, CallOptions options) {
+            NodeId member, Channel channel, MethodDescriptor<Q, T> method, Q request, CallOptions options) {
         CompletableFuture<T> responseFuture = new CompletableFuture<>();
         StreamObserver<T> observer = new StreamObserver<>() {
             private @Nullable T value;
@@ -43,7 +44,8 @@ final class UnaryCalls {
                 // Keep the cause only for UNIMPLEMENTED, which callers test for. Lost connections are normal, and their
                 // stack traces are noise.
                 responseFuture.completeExceptionally(
-                        new RegistryException(toErrorDetail(failure), isUnimplemented(failure) ? failure : null));
+                        new RegistryException(
+                                toErrorDetail(member, failure), isUnimplemented(failure) ? failure : null));
             }
 
             @Override
@@ -64,13 +66,13 @@ final class UnaryCalls {
     }
 
     /** Converts the failure, replacing gRPC's timeout message, which names an internal address and has no hint. */
-    private static ErrorDetail toErrorDetail(Throwable failure) {
+    private static ErrorDetail toErrorDetail(NodeId member, Throwable failure) {
         RegistryException error = Errors.of(failure);
         if (error.code() != ErrorCode.DEADLINE_EXCEEDED
                 || !error.detail().getHint().isEmpty()) {
             return error.detail();
         }
-        return InternodeErrors.memberTimedOut(error.detail());
+        return InternodeErrors.memberTimedOut(member, error.detail());
     }
 
     /** Sends the response that the handler returns, or the error that it throws. */

@@ -156,7 +156,9 @@ public final class JwtKeys implements AutoCloseable {
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.warn(
-                    "Failed to fetch the JWT issuer's keys; keeping {} cached keys: {}",
+                    "Failed to fetch the JWT issuer's keys; keeping {} cached keys: {}. Will retry; JWTs"
+                            + " signed with any other key are refused meanwhile. If this repeats, check"
+                            + " authentication.jwt.jwks-url or jwks-file",
                     current().size(),
                     e.toString());
             return false;

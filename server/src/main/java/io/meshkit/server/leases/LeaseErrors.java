@@ -13,14 +13,16 @@ final class LeaseErrors {
     static RegistryException notManagingLeases() {
         return RegistryException.of(
                 ErrorCode.NO_LEADER,
-                "this node is not the leader, or has not loaded the leases yet",
+                "leases are temporarily unavailable on this node while the leadership changes",
                 "Retry in a moment.");
     }
 
-    static RegistryException invalidReleaseReason(int max) {
+    static RegistryException invalidReleaseReason(String reason, int max) {
         return invalid(
                 "reason",
-                "the reason is missing or longer than " + max + " characters",
+                reason.isBlank()
+                        ? "releasing the mass-expiry guard requires a reason"
+                        : "the reason has " + reason.length() + " characters, but the limit is " + max,
                 "Give a short reason for letting the peers expire.");
     }
 

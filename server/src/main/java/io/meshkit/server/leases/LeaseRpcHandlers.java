@@ -177,7 +177,7 @@ public final class LeaseRpcHandlers {
     private Message releaseExpiryGuard(ReleaseExpiryGuardRequest request, Principal principal, Deadline deadline) {
         int max = DomainLimits.REASON_BYTES_MAX / 2;
         if (request.getReason().isBlank() || request.getReason().length() > max) {
-            throw LeaseErrors.invalidReleaseReason(max);
+            throw LeaseErrors.invalidReleaseReason(request.getReason(), max);
         }
         ReleaseExpiryGuardRequest attributedRequest = ReleaseExpiryGuardRequest.newBuilder()
                 .setReason(request.getReason() + " (" + principal.name() + ")")

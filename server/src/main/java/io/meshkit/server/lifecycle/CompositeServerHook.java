@@ -21,7 +21,10 @@ public final class CompositeServerHook implements ServerHook {
             try {
                 call.accept(hook);
             } catch (RuntimeException e) {
-                log().warn("A server lifecycle hook failed; continuing with the other hooks", e);
+                log().warn(
+                        "A server lifecycle hook failed, so a service manager such as systemd may have"
+                                + " missed a change of this node's state; the node continues",
+                        e);
             }
         }
     }

@@ -85,8 +85,9 @@ public final class HistoryWatch {
                     new IllegalStateException("the histories of this node and the leader have diverged"));
         } else {
             LOG.error(
-                    "Data loss detected: {}. This node keeps running,"
-                            + " because the other members have no majority without it",
+                    "Data loss detected: {}. This node keeps running, because the other members have no"
+                            + " majority without it. Keep a copy of its data directory if you need those changes,"
+                            + " and start the members that are down",
                     message);
         }
     }

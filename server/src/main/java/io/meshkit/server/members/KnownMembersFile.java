@@ -47,7 +47,10 @@ final class KnownMembersFile {
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException | RegistryException | IllegalArgumentException e) {
-            LOG.warn("Ignoring the saved member list {}, which cannot be read: {}", file, e.getMessage());
+            LOG.warn(
+                    "Ignoring the saved member list {}, which cannot be read: {}. This node looks for the"
+                            + " quorum through the members in its configuration instead, so keep those up to date",
+                    file, e.getMessage());
             return List.of();
         }
     }

@@ -156,7 +156,13 @@ public final class MemberChanges {
             completion.complete(null);
         } catch (RuntimeException e) {
             RegistryException error = Waits.asRegistryException(e);
-            LOG.warn("The membership change failed: {}", error.getMessage());
+            QuorumChange change = latestChange();
+            LOG.warn(
+                    "The membership change ({} {}) failed: {}. To see the current members, run:"
+                            + " omnirelay quorum members list",
+                    change.getKind(),
+                    change.getNode(),
+                    error.getMessage());
             setPhase("failed", String.valueOf(error.getMessage()));
             completion.completeExceptionally(error);
         }
@@ -223,7 +229,10 @@ public final class MemberChanges {
                             .setNode(joiningMember.id().value())
                             .build());
         } catch (RegistryException e) {
-            LOG.warn("Failed to record that {} did not join: {}", joiningMember.id(), e.getMessage());
+            LOG.warn(
+                    "Node {} failed to join, and its entry as a joining node could not be cleared: {}. It"
+                            + " does not count towards the majority, and can be added again under the same id",
+                    joiningMember.id(), e.getMessage());
         }
     }
 
@@ -302,7 +311,10 @@ public final class MemberChanges {
         recordState(requester, member, State.MEMBER);
         Waits.await(
                 replica.changeMembers(membership, membership.membersWithout(member.id())), MemberRequests.NO_DEADLINE);
-        LOG.warn("Member {} has lost its data, and cannot vote until it has copied the data again", member.id());
+        LOG.warn(
+                "Member {} has lost its data, and cannot vote until it has copied the data again. It does"
+                        + " so and rejoins automatically; to follow its progress, run: omnirelay quorum status",
+                member.id());
     }
 
     void addAfterRejoin(Requester requester, Member member) {

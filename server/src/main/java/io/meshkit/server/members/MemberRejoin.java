@@ -172,7 +172,10 @@ public final class MemberRejoin implements AutoCloseable {
         }
         long nowNanos = System.nanoTime();
         if (!reason.equals(loggedReason) || nowNanos - loggedNanos > TimeUnit.MILLISECONDS.toNanos(LOG_INTERVAL_MS)) {
-            LOG.warn("Member {} is still waiting to rejoin: {}", self.getNode(), reason);
+            LOG.warn(
+                    "Member {} is still waiting to rejoin: {}. It keeps trying, and serves no clients"
+                            + " meanwhile",
+                    self.getNode(), reason);
             loggedReason = reason;
             loggedNanos = nowNanos;
         }

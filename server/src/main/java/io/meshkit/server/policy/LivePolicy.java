@@ -133,7 +133,10 @@ public final class LivePolicy implements ApplyListener {
         try (StoreSnapshot snapshot = replica.snapshot()) {
             document = ConfigKind.CONFIG.get(snapshot, ConfigKind.CONFIG.ref(PolicyRule.DOCUMENT));
         } catch (RuntimeException e) {
-            LOG.warn("Failed to read the transport policy document; keeping the current policy", e);
+            LOG.warn(
+                    "Failed to read the transport policy document; keeping the current policy, so this"
+                            + " node may not enforce the latest change. To read the document again, restart the node",
+                    e);
             return List.of();
         }
         if (document == null) {
@@ -164,8 +167,9 @@ public final class LivePolicy implements ApplyListener {
                 .forEach(violations::add);
         if (!violations.isEmpty()) {
             LOG.error(
-                    "Config document {} conflicts with the settings of this node and is ignored;"
-                            + " it violates the rules {}",
+                    "Config document {} conflicts with the settings of this node and is ignored; it"
+                            + " violates the rules {}. The previous transport policy stays in use; correct the"
+                            + " document or the settings",
                     PolicyRule.DOCUMENT,
                     violations.stream().map(Finding::rule).toList());
             metrics.recordIgnoredDocument();

@@ -133,7 +133,10 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
                 wasLeader = false;
                 waitMs = RETRY_MS;
             } catch (RuntimeException e) {
-                LOG.error("Rebalancing failed; will retry", e);
+                LOG.error(
+                        "Shard rebalancing failed; will retry. Automatic shard moves between workers are"
+                                + " delayed meanwhile. If this repeats, report it as a bug",
+                        e);
                 wasLeader = false;
                 waitMs = RETRY_MS;
             }
@@ -223,7 +226,10 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
         } catch (RegistryException e) {
             // The lack of memory concerns only this namespace, so the round continues.
             if (e.code() == ErrorCode.OVERLOADED) {
-                LOG.warn("Failed to rebalance namespace {}; will retry: {}", namespace, e.getMessage());
+                LOG.warn(
+                        "Failed to rebalance namespace {}, so its automatic shard moves are delayed; will"
+                                + " retry: {}. If this repeats, increase this node's heap",
+                        namespace, e.getMessage());
                 namespaces.put(namespace, new NamespaceState(previousState.unevenSinceMs(), nowMs + RETRY_MS));
                 return List.of();
             }
@@ -232,7 +238,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
             }
             next = new Rebalancing.NextAction(List.of(), RebalanceStatuses.tooLarge(namespace, e), 0, Long.MAX_VALUE);
             LOG.warn(
-                    "Cannot rebalance namespace {}: {}",
+                    "Cannot rebalance namespace {}, so its shards are not moved automatically: {}",
                     namespace,
                     next.status().getDetail());
         }

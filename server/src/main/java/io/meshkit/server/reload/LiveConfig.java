@@ -144,7 +144,10 @@ public final class LiveConfig implements Supplier<ServerConfig> {
         try {
             component.apply(current);
         } catch (RuntimeException e) {
-            LOG.error("Failed to restore the previous settings of {}: restart this node", component.name(), e);
+            LOG.error(
+                    "Failed to restore the previous settings of {} after a refused reload, so it may"
+                            + " still use the new ones: correct the configuration and restart this node",
+                    component.name(), e);
         }
     }
 }

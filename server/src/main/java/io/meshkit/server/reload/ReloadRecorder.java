@@ -58,7 +58,10 @@ record ReloadRecorder(String node, DenialRecorder.CommandSubmitter commandSubmit
                 failureReason = e.getMessage();
             }
         }
-        LOG.warn("Failed to record the settings reload in the audit history: {}", failureReason);
+        LOG.warn(
+                "Failed to record the settings reload in the audit history: {}. Only the audit entry may"
+                        + " be missing; the reload itself is not affected",
+                failureReason);
     }
 
     private static String truncate(String text) {

@@ -92,7 +92,10 @@ public final class Reloader implements AutoCloseable {
             Pause.sleep(() -> liveConfig.get().reloadIntervalMs());
             poll();
         } catch (RuntimeException e) {
-            LOG.error("Failed to check the configuration files for changes; will retry", e);
+            LOG.error(
+                    "Failed to check the configuration files for changes; will retry. Edits to them may"
+                            + " not take effect meanwhile. If this repeats, report it as a bug",
+                    e);
         }
     }
 

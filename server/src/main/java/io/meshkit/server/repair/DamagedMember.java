@@ -57,7 +57,10 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
                     String.valueOf(damage.getMessage()), "Check the disk, then " + advice.withoutOtherMembers(damage));
         }
         damagedCopies.recordDamage(String.valueOf(damage.getMessage()));
-        LOG.warn("The corrupted data will be set aside in {}", damagedCopies.location());
+        LOG.warn(
+                "The corrupted data will be set aside in {}, and this node will then copy the data from"
+                        + " the other members automatically. Check its disk",
+                damagedCopies.location());
     }
 
     @Override

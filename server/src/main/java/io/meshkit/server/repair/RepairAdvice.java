@@ -61,8 +61,9 @@ public record RepairAdvice(ReplicaConfig config, LongSupplier storeFreeBytesMin)
             }
         } catch (IOException e) {
             LOG.warn(
-                    "Failed to check whether the Raft log is complete;"
-                            + " assuming that the store cannot be rebuilt from it",
+                    "Failed to check whether the Raft log is complete; assuming that this node's"
+                            + " corrupted store cannot be rebuilt from it. Check the disk; without another member's"
+                            + " data, a backup is needed",
                     e);
         }
         return FROM_BACKUP;

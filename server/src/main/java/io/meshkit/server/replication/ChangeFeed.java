@@ -103,7 +103,8 @@ final class ChangeFeed implements AutoCloseable {
                 "failed to replicate changes from region " + source.region().getName() + ": " + RegionLink.describe(e);
         if (retryMs < RETRY_MS_MAX) {
             LOG.warn(
-                    "Failed to replicate changes from region {}; will retry: {}",
+                    "Failed to replicate changes from region {}; will retry: {}. This region's copy falls"
+                            + " behind meanwhile. If this persists, run: omnirelay mesh replication status",
                     source.region().getName(),
                     Redaction.describe(e));
         }

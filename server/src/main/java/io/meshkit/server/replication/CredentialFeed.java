@@ -77,7 +77,9 @@ final class CredentialFeed implements AutoCloseable {
                     problem = regions.name() + " cannot copy the credentials of "
                             + source.region().getName() + ": " + RegionLink.describe(e);
                     LOG.warn(
-                            "Failed to copy the credentials of region {}; will retry: {}",
+                            "Failed to copy the credentials of region {}; will retry: {}. Its new tokens,"
+                                    + " certificates and revocations do not apply in this region meanwhile. If this"
+                                    + " persists, run: omnirelay mesh replication status",
                             source.region().getName(),
                             Redaction.describe(e));
                 }

@@ -248,7 +248,10 @@ final class RegionLink implements AutoCloseable {
 
     private void recordFailure(RuntimeException e) {
         if (lastResult.status().getReachable()) {
-            LOG.warn("Region {} does not answer: {}", region.getName(), describe(e));
+            LOG.warn(
+                    "Region {} does not answer: {}. Will retry; replication with it may be interrupted"
+                            + " meanwhile. If this persists, run: omnirelay mesh replication status",
+                    region.getName(), describe(e));
         }
         ErrorCode code =
                 e instanceof RegistryException registryException ? registryException.code() : ErrorCode.INTERNAL;

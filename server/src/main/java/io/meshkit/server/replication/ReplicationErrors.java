@@ -21,7 +21,7 @@ final class ReplicationErrors {
     static RegistryException noCertificate() {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "this node has no certificate for other regions",
+                "this node has no certificate for other regions, so it cannot connect to them for replication",
                 "Set replication.certificate, replication.key and replication.ca, and restart the node.");
     }
 
@@ -51,28 +51,29 @@ final class ReplicationErrors {
 
     static RegistryException sourceIncomplete() {
         return RegistryException.of(
-                ErrorCode.NO_QUORUM, "the source region does not have a complete copy of the records", "");
+                ErrorCode.NO_QUORUM, "the source region does not have a complete copy of the records",
+                "Replication retries automatically. To check the source, run: omnirelay mesh replication status");
     }
 
     static RegistryException copyInterrupted(long recordCount) {
         return RegistryException.of(
                 ErrorCode.NO_QUORUM,
                 "the copy from the source region was interrupted after " + recordCount + " records",
-                "");
+                "Replication retries automatically. If this repeats, check the network between the regions.");
     }
 
     static RegistryException sourceIsNewer(RegionState local, RegionState source) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the source region is at feature level " + source.getFeatureLevel() + ", but this region is at level "
-                        + local.getFeatureLevel(),
+                "cannot replicate: the source region is at feature level " + source.getFeatureLevel()
+                        + ", but this region is at level " + local.getFeatureLevel(),
                 "Upgrade this region's members, then run: omnirelay quorum upgrade finalize");
     }
 
     static RegistryException sourceIsBehind(RegionState local, RegionState source) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the source region has fewer changes than this region (sequence number "
+                "cannot replicate: the source region has fewer changes than this region (sequence number "
                         + source.getPosition().getSequence() + " there, "
                         + local.getPosition().getSequence() + " here)",
                 "If the source has lost data, fence it, and promote this region with --force.");

@@ -135,7 +135,11 @@ public final class Replicator implements AutoCloseable {
             LOG.debug("Failed to replicate; will retry", e);
         } catch (RuntimeException e) {
             if (!closed) {
-                LOG.error("Replication failed; will retry", e);
+                LOG.error(
+                        "Replication between regions failed; will retry. This region may fall behind, and"
+                                + " a change of the primary may be delayed. If this persists, run: omnirelay mesh"
+                                + " replication status",
+                        e);
             }
         }
         return POLL_MS;

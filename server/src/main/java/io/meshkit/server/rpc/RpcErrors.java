@@ -156,7 +156,7 @@ final class RpcErrors {
                 report.state() == DiskReport.State.HEALTHY
                         ? target + " recently stepped down as the leader, because it could not replicate its log"
                         : DiskReports.describe(target, report),
-                "Choose another member, or wait until this one has recovered.");
+                "Transfer leadership to another member, or wait until this one has recovered.");
     }
 
     static RegistryException targetNotVoter(String name, List<NodeId> voters) {

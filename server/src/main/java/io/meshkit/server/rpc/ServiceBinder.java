@@ -151,7 +151,9 @@ public final class ServiceBinder {
         } catch (RuntimeException e) {
             var error = Waits.asRegistryException(e);
             if (error.getCause() != null) {
-                LOG.error("RPC {} failed: {}", rpc.name(), error.getMessage(), error);
+                LOG.error(
+                        "RPC {} failed: {}. The client received this error; the cause follows",
+                        rpc.name(), error.getMessage(), error);
             }
             observer.onError(Errors.toGrpc(error));
             return;

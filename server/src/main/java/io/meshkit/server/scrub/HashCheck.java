@@ -97,7 +97,11 @@ public final class HashCheck implements AutoCloseable {
                 try {
                     countResult(check(), 1);
                 } catch (RuntimeException e) {
-                    LOG.warn("Failed to compare this node's data hash with those of the other members; will retry", e);
+                    LOG.warn(
+                            "Failed to compare this node's data hash with those of the other members;"
+                                    + " will retry at the next periodic check. This does not mean that the data"
+                                    + " differs. To compare it now, run: omnirelay quorum hash",
+                            e);
                 }
                 waitMsMax = Long.MAX_VALUE;
                 sinceNanos = System.nanoTime();

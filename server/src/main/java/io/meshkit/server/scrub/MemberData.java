@@ -49,7 +49,9 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
             DurableFiles.replace(file(), Instant.ofEpochMilli(timeMs) + "\n");
         } catch (IOException e) {
             LOG.warn(
-                    "Failed to record the time of the scrub in {}; the node will scrub again after its next start",
+                    "Failed to record the time of the scrub (checksum verification) in {}. The data is"
+                            + " intact, but the node may scrub it again early after its next start. Check that the"
+                            + " file is writable",
                     file(),
                     e);
         }
@@ -61,8 +63,9 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
             Files.deleteIfExists(dataDirectory.resolve(LAST_SCRUB_FILE));
         } catch (IOException e) {
             LOG.warn(
-                    "Failed to reset the time of the last scrub in {};"
-                            + " the node may not verify its checksums right after its next start",
+                    "Failed to reset the time of the last scrub in {}; the node may not verify its"
+                            + " checksums right after its next start. Once it has restarted, verify them with"
+                            + " omnirelay quorum scrub",
                     dataDirectory,
                     e);
         }

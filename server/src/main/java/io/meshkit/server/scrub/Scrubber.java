@@ -183,7 +183,9 @@ public final class Scrubber implements AutoCloseable {
                 damage.ifPresentOrElse(
                         fatalHandler::corrupted,
                         () -> LOG.warn(
-                                "Failed to complete the scrub (checksum verification) of this node's data; will retry",
+                                "Failed to complete the scrub (checksum verification) of this node's"
+                                        + " data; will retry. No corruption was found so far, and the node keeps"
+                                        + " serving. If this repeats, check the disk",
                                 e));
             }
         }

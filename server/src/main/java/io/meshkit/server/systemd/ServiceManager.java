@@ -74,7 +74,10 @@ public final class ServiceManager implements ServerHook {
         try {
             socket.send(state);
         } catch (IOException e) {
-            LOG.warn("Failed to notify the service manager of {}: {}", state.replace('\n', ' '), e.toString());
+            LOG.warn(
+                    "Failed to notify the service manager of {}: {}. If this repeats, systemd may"
+                            + " consider this node hung and restart it; check NOTIFY_SOCKET",
+                    state.replace('\n', ' '), e.toString());
         }
     }
 }

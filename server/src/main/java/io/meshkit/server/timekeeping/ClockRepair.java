@@ -55,8 +55,8 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
         if (request.hasTime() && !CheckedClock.agree(Times.unixMs(request.getTime()) + waitedMs, timeMs)) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "the members' system clocks show " + Instant.ofEpochMilli(timeMs) + ", but the caller's shows "
-                            + Instant.ofEpochMilli(Times.unixMs(request.getTime())),
+                    "cannot repair the clock: the members' system clocks show " + Instant.ofEpochMilli(timeMs)
+                            + ", but the caller's shows " + Instant.ofEpochMilli(Times.unixMs(request.getTime())),
                     "Correct the clocks that are wrong, then repeat the command.");
         }
         long aheadMs = logTimeMs() - timeMs;
@@ -64,7 +64,8 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
         if (needsRewind && replica.featureLevel() < FeatureLevel.REWIND) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "moving the Raft log's time back needs feature level " + FeatureLevel.REWIND,
+                    "cannot repair the clock: moving the Raft log's time back needs feature level "
+                            + FeatureLevel.REWIND,
                     "Upgrade all members, then run: omnirelay quorum upgrade finalize --yes");
         }
         RepairClockResponse.Builder response = RepairClockResponse.newBuilder().setTime(Times.timestamp(timeMs));
@@ -87,7 +88,7 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
         return readings.majoritySystemTime()
                 .orElseThrow(() -> RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        "no majority of the members reports the same system time",
+                        "cannot repair the clock: no majority of the members reports the same system time",
                         "Correct their clocks, and start or upgrade the members that do not answer. To find them,"
                                 + " run: omnirelay doctor"));
     }

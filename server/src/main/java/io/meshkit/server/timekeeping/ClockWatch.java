@@ -82,7 +82,10 @@ public final class ClockWatch implements AutoCloseable {
             logOffsetChange();
         } catch (RuntimeException e) {
             if (!loop.isClosed()) {
-                LOG.error("Failed to compare the clocks of the members; will retry", e);
+                LOG.error(
+                        "Failed to compare the clocks of the members; will retry. Clock skew may go"
+                                + " undetected meanwhile. If this repeats, report it as a bug",
+                        e);
             }
         }
     }
@@ -142,10 +145,15 @@ public final class ClockWatch implements AutoCloseable {
                             .setNode(successor.get().value())
                             .build(),
                     Deadline.inMs(TRANSFER_TIMEOUT_MS));
-            LOG.warn("Transferred the leadership to {}, because this node's system clock is wrong", successor.get());
+            LOG.warn(
+                    "Transferred the leadership to {}, because this node's system clock is wrong. Check"
+                            + " this host's time synchronization (NTP)",
+                    successor.get());
         } catch (RegistryException e) {
             LOG.warn(
-                    "This node's system clock is wrong, but {} did not take over the leadership: {}",
+                    "This node's system clock is wrong, but {} did not take over the leadership: {}. This"
+                            + " node ignores its system clock meanwhile; check this host's time synchronization"
+                            + " (NTP)",
                     successor.get(),
                     e.getMessage());
         }

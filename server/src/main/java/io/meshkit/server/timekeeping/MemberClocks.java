@@ -47,7 +47,9 @@ public record MemberClocks(NodeId self, CheckedClock clock, Supplier<Set<NodeId>
         clock.set(timeMs);
         if (!CheckedClock.agree(previousMs, timeMs)) {
             LOG.warn(
-                    "Adjusted this node's internal clock to {}; it was {}",
+                    "Adjusted this node's internal clock to {}; it was {}. This follows the other"
+                            + " members' time or an operator's clock repair, and does not change the system clock."
+                            + " Check the members' time synchronization (NTP)",
                     Instant.ofEpochMilli(timeMs),
                     Instant.ofEpochMilli(previousMs));
         }

@@ -69,7 +69,10 @@ public final class FailoverController {
             LOG.debug("Failed to check the clusters for failover; will retry: {}", e.getMessage());
             reset();
         } catch (RuntimeException e) {
-            LOG.error("Failed to check the clusters for failover; will retry", e);
+            LOG.error(
+                    "Failed to check the clusters for failover; will retry. No cluster of peers fails"
+                            + " over automatically meanwhile. If this repeats, report it as a bug",
+                    e);
             reset();
         }
     }

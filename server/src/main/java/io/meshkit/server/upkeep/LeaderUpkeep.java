@@ -131,7 +131,11 @@ public final class LeaderUpkeep implements AutoCloseable {
             LOG.debug("Leader upkeep failed; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
             if (!loop.isClosed()) {
-                LOG.error("A maintenance task of the leader, such as journal compaction, failed; will retry", e);
+                LOG.error(
+                        "A maintenance task of the leader, such as journal compaction, failed; will"
+                                + " retry. Old history may use more disk space meanwhile. If this repeats, report it"
+                                + " as a bug",
+                        e);
             }
         }
         // Sleep for 1 ms if there is more work, and otherwise for the interval.
@@ -161,7 +165,10 @@ public final class LeaderUpkeep implements AutoCloseable {
                         PROPOSAL_TIMEOUT_MS),
                 Deadline.inMs(PROPOSAL_TIMEOUT_MS));
         if (nextRequest instanceof SeedAccessRequest request && request.getRestore()) {
-            LOG.warn("Restored admin access from this node's access restore file for: {}", subjects(request));
+            LOG.warn(
+                    "Restored admin access from this node's access restore file for: {}. If this was not"
+                            + " intended, revoke that access and check who can write files on this host",
+                    subjects(request));
             accessRestoreFile.remove();
         }
         LOG.debug("Applied {}", nextRequest.getDescriptorForType().getName());

@@ -111,7 +111,10 @@ final class WatchDispatcher {
             try {
                 hub.refreshIfReplaced();
             } catch (RuntimeException e) {
-                LOG.error("Failed to read the current revision for watches; will retry", e);
+                LOG.error(
+                        "Failed to read the current revision for watches; will retry. Watch events from"
+                                + " this node may be delayed meanwhile. If this repeats, restart the node",
+                        e);
             }
             long now = System.nanoTime();
             hub.sweepIfDue(now);
@@ -184,7 +187,10 @@ final class WatchDispatcher {
                 }
             };
         } catch (RuntimeException e) {
-            LOG.error("Failed to send events to a watch; closing it", e);
+            LOG.error(
+                    "Failed to send events to a watch; closing it. The client can resume it with its last"
+                            + " resume token. If this repeats, report it as a bug",
+                    e);
             watcher.fail(Waits.asRegistryException(e));
             return false;
         }

@@ -204,7 +204,10 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         } catch (RuntimeException e) {
             RegistryException error = Waits.asRegistryException(e);
             if (error.getCause() != null && !closed) {
-                LOG.error("Failed to read the store for a watch; closing it: {}", error.getMessage(), error);
+                LOG.error(
+                        "Failed to read the store for a watch; closing it: {}. The client can resume it"
+                                + " on another node. If this repeats, check this node's disk",
+                        error.getMessage(), error);
             }
             watcher.fail(error);
         } finally {

@@ -147,7 +147,10 @@ public final class WatchRpcHandlers {
             } catch (RuntimeException e) {
                 RegistryException error = Waits.asRegistryException(e);
                 if (error.getCause() != null) {
-                    LOG.error("Failed to start a watch: {}", error.getMessage(), error);
+                    LOG.error(
+                            "Failed to start a watch: {}. The client received this error; the cause"
+                                    + " follows",
+                            error.getMessage(), error);
                 }
                 Errors.close(call, error);
             }

@@ -22,7 +22,10 @@ final class LeaseFeature {
         try {
             lessor.tick();
         } catch (RuntimeException e) {
-            LOG.error("Lease processing failed; will retry", e);
+            LOG.error(
+                    "Lease processing failed; will retry. Leases may expire late meanwhile, so dead peers"
+                            + " may stay registered. If this repeats, restart this node",
+                    e);
         }
     }
 }

@@ -83,7 +83,11 @@ public record MemberLinks(
      */
     private void closeRevokedConnections(RatisReplica replica) {
         for (NodeId node : tls.closeRevokedConnections()) {
-            LOG.warn("Closed the connections to {}, because its certificate is no longer valid", node);
+            LOG.warn(
+                    "Closed the connections to {}, because its certificate is no longer valid. This is"
+                            + " expected if that node was removed or its certificate was revoked; otherwise run:"
+                            + " omnirelay quorum status",
+                    node);
             channels.disconnect(node);
             replica.disconnect(node);
         }

@@ -63,7 +63,10 @@ final class ServingStatusMonitor implements AutoCloseable {
             check();
         } catch (RuntimeException e) {
             if (!timer.isShutdown()) {
-                LOG.warn("Failed to update this node's gRPC health status; will retry", e);
+                LOG.warn(
+                        "Failed to update this node's gRPC health status; will retry. Health checks may"
+                                + " report an outdated status meanwhile. If this repeats, report it as a bug",
+                        e);
             }
         }
     }
@@ -77,8 +80,9 @@ final class ServingStatusMonitor implements AutoCloseable {
         server.health().setStatus(HealthChecks.SERVICE, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
         if (partitioned && !wasPartitioned) {
             LOG.warn(
-                    "No leader has been known for {} ms;"
-                            + " draining client connections so that clients move to another node",
+                    "No leader has been known for {} ms; draining client connections so that clients move"
+                            + " to another node. Check that a majority of the members are running, and that this"
+                            + " node can reach them",
                     partitionedAfterMs);
             // Send GOAWAY on every connection.
             server.drainConnections(session -> true);

@@ -135,9 +135,11 @@ final class Subscription {
         unacknowledgedResponses.replaceAll((nonce, sent) ->
                 sent.stream().filter(this::isSubscribedTo).map(this::intern).toList());
         updateTextBytes();
-        if (Math.max(names.size(), forcedNames.size()) > NAMES_MAX
-                || subscribe.stream().anyMatch(name -> name.length() > NAME_LENGTH_MAX)) {
-            throw XdsErrors.subscriptionTooLarge(NAMES_MAX, NAME_LENGTH_MAX);
+        if (Math.max(names.size(), forcedNames.size()) > NAMES_MAX) {
+            throw XdsErrors.tooManyResources(NAMES_MAX);
+        }
+        if (subscribe.stream().anyMatch(name -> name.length() > NAME_LENGTH_MAX)) {
+            throw XdsErrors.resourceNameTooLong(NAME_LENGTH_MAX);
         }
         // Stop waiting for an ACK: clients do not acknowledge a response that they no longer need.
         awaitingAck = false;

@@ -14,12 +14,18 @@ final class XdsErrors {
                 "Use version 3 of the xDS API.");
     }
 
-    static RegistryException subscriptionTooLarge(int namesMax, int lengthMax) {
+    static RegistryException tooManyResources(int max) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the subscription exceeds the limit of " + namesMax + " resources per type, or of " + lengthMax
-                        + " characters per resource name",
-                "Subscribe to fewer resources, or use shorter names.");
+                "the xDS subscription exceeds the limit of " + max + " resources per type",
+                "Subscribe to fewer resources.");
+    }
+
+    static RegistryException resourceNameTooLong(int max) {
+        return RegistryException.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "a resource name in the xDS subscription exceeds the limit of " + max + " characters",
+                "Use shorter names.");
     }
 
     static RegistryException stale() {

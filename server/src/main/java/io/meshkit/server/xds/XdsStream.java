@@ -140,7 +140,10 @@ final class XdsStream implements StreamObserver<byte[]> {
         } catch (RegistryException e) {
             fail(e);
         } catch (RuntimeException e) {
-            LOG.error("Failed to serve the xDS stream of {}; closing it", clientName, e);
+            LOG.error(
+                    "Failed to serve the xDS stream of {}; closing it. The client receives no updates"
+                            + " until it reconnects. If this repeats, report it as a bug",
+                    clientName, e);
             fail(Waits.asRegistryException(e));
         }
     }

@@ -188,6 +188,7 @@ class PeerCallsTest {
     @Test
     void callThatTimesOut_failsWithAPlainMessageAndAHint() {
         CompletableFuture<CommandOutcome> answer = UnaryCalls.call(
+                SERVER,
                 channels.channelTo(SERVER),
                 NodeServiceGrpc.getForwardMethod(),
                 ForwardRequest.getDefaultInstance(),
@@ -196,7 +197,7 @@ class PeerCallsTest {
         assertThatThrownBy(() -> get(answer)).cause().isInstanceOfSatisfying(RegistryException.class, error -> {
             assertThat(error.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
             assertThat(error.detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
-            assertThat(error.detail().getMessage()).isEqualTo("another member did not answer in time");
+            assertThat(error.detail().getMessage()).isEqualTo("member " + SERVER + " did not answer in time");
             assertThat(error.detail().getHint()).contains("same request id");
         });
     }

@@ -150,7 +150,7 @@ class RevokedNodeTest {
         RegistryException refusal = refusal();
 
         assertThat(refusal.code()).isEqualTo(ErrorCode.NO_LEADER);
-        assertThat(refusal).as("not TLS has said it").hasMessageContaining("or its certificate was revoked");
+        assertThat(refusal).as("not TLS has said it").hasMessageContaining("because its certificate was revoked");
     }
 
     @Test
