@@ -151,7 +151,9 @@ public final class DiskMonitor implements AutoCloseable {
                     exchangeReportsAndNotify(localMember);
                 }
             } catch (RuntimeException e) {
-                LOG.error("Failed to check the disk's health; will retry", e);
+                LOG.error("Failed to check the disk's health; will retry. Until a check succeeds, this node"
+                        + " does not give up the leadership when its disk is slow. If this repeats, report"
+                        + " a bug", e);
             }
         }
     }
@@ -184,12 +186,14 @@ public final class DiskMonitor implements AutoCloseable {
             case HEALTHY -> LOG.info("The disk of {} has recovered", ownReport.path());
             case SLOW ->
                 LOG.warn(
-                        "The disk of {} is slow: a sync takes {} ms. Check the disk and its other users",
+                        "The disk of {} is slow: a sync takes {} ms, which can delay writes. Check the disk and"
+                                + " what else uses it",
                         ownReport.path(),
                         ownReport.delayMs());
             case STALLED ->
                 LOG.error(
-                        "The disk of {} has not responded for {} ms; this node cannot write until it does",
+                        "The disk of {} has not responded for {} ms; this node cannot write until it does."
+                                + " Check the disk",
                         ownReport.path(),
                         ownReport.delayMs());
         }
@@ -201,11 +205,15 @@ public final class DiskMonitor implements AutoCloseable {
             case HandoverPolicy.Transfer(NodeId target, String reason) -> {
                 // The result is ignored: with a hung disk, this member cannot learn who the next leader is.
                 var unused = localMember.transferLeadership(target, electionMs);
-                LOG.warn("Transferring the leadership to {}, because {}", target, reason);
+                LOG.warn(
+                        "Transferring the leadership to {}, because {}. Check this node's disk and network",
+                        target,
+                        reason);
             }
             case HandoverPolicy.Resign(String reason) -> {
                 localMember.resign(term);
-                LOG.warn("Giving up the leadership, because {}", reason);
+                LOG.warn("Giving up the leadership, because {}. The other members will elect a leader."
+                        + " Check this node's disk and network", reason);
             }
         }
     }

@@ -139,7 +139,7 @@ final class IncarnationAnnouncer {
         if (cause instanceof RegistryException error && error.code() == ErrorCode.FORBIDDEN) {
             String text = error.detail().getMessage() + ". " + error.detail().getHint();
             if (refusals.put(member, text) == null) {
-                LOG.error("Member {} refuses this node: {}", member, text);
+                LOG.error("Member {} refuses this node's requests: {}", member, text);
             }
         }
     }

@@ -93,14 +93,17 @@ public final class StaleDirectoryCheck {
                 // An empty start history means that the member has no usable data directory.
                 if (membersWithoutData.add(member)) {
                     LOG.warn(
-                            "Member {} is running, but has lost its data; it cannot vote until it has rejoined",
+                            "Member {} is running, but has lost its data; it cannot vote until it has rejoined."
+                                    + " It rejoins and copies the data automatically, as long as the other"
+                                    + " members form a majority",
                             member);
                     membersWithoutData.describeLostMajority(membership).ifPresent(LOG::error);
                 }
             } else if (reportedStaleMembers.add(member)) {
                 LOG.error(
                         "Member {} was started on an old copy of its data directory: {}. If a majority of the"
-                                + " members runs on old copies, all writes since the copies were taken are lost",
+                                + " members runs on old copies, all writes since the copies were taken are lost."
+                                + " Otherwise it rejoins and copies the current data automatically",
                         member,
                         objection.get());
             }
@@ -146,8 +149,8 @@ public final class StaleDirectoryCheck {
         }
         LOG.error(
                 "Member {} reports that this node's data directory is an old copy: {}. This node will"
-                        + " not vote, and will rejoin without this"
-                        + " data",
+                        + " not vote, and will rejoin without this data: it restarts and copies the current"
+                        + " data from the others automatically",
                 reporter,
                 reason);
         try {

@@ -90,7 +90,8 @@ public final class HandshakeLimit extends ChannelInboundHandlerAdapter {
         pending.remove(victim);
         LOG.warn(
                 "Closed a connection from {} on the Raft port, because the limit of {} pending TLS"
-                        + " handshakes was reached",
+                        + " handshakes was reached. Established connections are not affected. If this"
+                        + " repeats, allow only members to reach the port",
                 victim.remoteAddress(),
                 HANDSHAKES_MAX);
         // Accepting faster than the workers close would use up the descriptors after all.

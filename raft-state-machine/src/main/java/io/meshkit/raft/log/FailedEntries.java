@@ -159,7 +159,12 @@ public final class FailedEntries {
             throw new IllegalStateException("log entry " + index + " cannot be skipped, because this member has"
                     + " applied a part of it: start the member with a larger heap, or replace it");
         }
-        LOG.warn("Skipping log entry {}, because the data directory has the file {}{}", index, SKIP_PREFIX, index);
+        LOG.warn(
+                "Skipping log entry {}, because the data directory has the file {}{}. Its mutations are not"
+                        + " applied. Every member must skip this entry, or their data will differ",
+                index,
+                SKIP_PREFIX,
+                index);
         return LogEntry.newBuilder().setFormat(RegistryStateMachine.LOG_FORMAT).build();
     }
 

@@ -304,7 +304,7 @@ public final class LogFiles {
     private static void warnOfTruncation(SegmentFile file, SegmentEntries entries) {
         LOG.warn(
                 "Truncating {} at byte {}, after index {}: the entry there is incomplete, which is"
-                        + " expected after a crash during a write",
+                        + " expected after a crash during a write. No action is needed",
                 file.path(),
                 entries.endOffset(),
                 entries.next() - 1);

@@ -36,7 +36,8 @@ record LogPurge(RaftLog log, Path directory, SnapshotPolicy policy) {
         } catch (IOException e) {
             LOG.warn(
                     "Failed to measure the Raft log in {}; this purge ignores raft.log-bytes-kept and"
-                            + " only counts entries",
+                            + " only counts entries, so the log may use more disk space until the next"
+                            + " snapshot. If this repeats, check the disk",
                     directory,
                     e);
             return -1;

@@ -150,13 +150,13 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
         return invokeAsync(() -> server.setConfigurationAsync(request)).handle((reply, failure) -> {
             Throwable cause = failureCause(reply, failure);
             if (cause != null) {
-                throw new CompletionException(toMembershipChangeError(cause));
+                throw new CompletionException(toMembershipChangeError(cause, expectedMembership, newMembers));
             }
             return null;
         });
     }
 
-    private RegistryException toMembershipChangeError(Throwable cause) {
+    private RegistryException toMembershipChangeError(Throwable cause, Membership current, List<Member> newMembers) {
         if (cause instanceof NotLeaderException || cause instanceof LeaderNotReadyException) {
             return ReplicaErrors.leadershipLost(leadership.otherLeader(), cause);
         }
@@ -164,7 +164,11 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
             return RatisErrors.membershipChangeInProgress(cause);
         }
         if (cause instanceof ReconfigurationTimeoutException) {
-            return RatisErrors.newMemberTimedOut(cause);
+            List<String> addedIds = newMembers.stream()
+                    .filter(member -> !current.contains(member.id()))
+                    .map(member -> member.id().value())
+                    .toList();
+            return RatisErrors.newMemberTimedOut(addedIds, cause);
         }
         return RatisErrors.membershipChangeRejected(cause);
     }

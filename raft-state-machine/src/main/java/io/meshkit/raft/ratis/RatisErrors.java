@@ -1,4 +1,5 @@
 package io.meshkit.raft.ratis;
+import java.util.List;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -78,10 +79,11 @@ final class RatisErrors {
                 cause);
     }
 
-    static RegistryException newMemberTimedOut(Throwable cause) {
+    static RegistryException newMemberTimedOut(List<String> addedIds, Throwable cause) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the new member did not respond, or did not catch up with the leader in time",
+                "the new member" + (addedIds.isEmpty() ? "" : " " + String.join(" or ", addedIds))
+                        + " did not respond, or did not catch up with the leader in time",
                 "Check that it is running and that the leader can reach its Raft port, then retry.",
                 cause);
     }

@@ -218,7 +218,9 @@ record ReplicaCore(
     private static void requireReadableTls(ReplicaConfig config) throws StartupException {
         if (config.tls().isEmpty()) {
             LOG.warn(
-                    "The Raft port {} is not protected by TLS; Raft traffic is unencrypted and unauthenticated",
+                    "The Raft port {} is not protected by TLS; Raft traffic is unencrypted and unauthenticated."
+                            + " To protect it, set tls.raft.certificate, tls.raft.key and tls.raft.ca on"
+                            + " every member",
                     config.selfMember().address());
             return;
         }
@@ -235,7 +237,7 @@ record ReplicaCore(
             try {
                 openResources.pop().close();
             } catch (Exception e) {
-                LOG.warn("Failed to close a Raft resource; continuing to shut down", e);
+                LOG.warn("Failed to close a Raft resource; continuing to shut down. No action is needed", e);
             }
         }
     }

@@ -355,7 +355,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
                         CorruptionException.findIn(e).ifPresent(dependencies.fatalHandler()::corrupted);
                         LOG.warn(
                                 "This node is too far behind and could not fetch a checkpoint (snapshot) from another"
-                                        + " member; will retry",
+                                        + " member; will retry. Its data stays out of date until then. If"
+                                        + " this repeats, check its disk space and its connection to the"
+                                        + " other members",
                                 e);
                         throw new CompletionException(e);
                     }
@@ -469,7 +471,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
         if (dataDirectory.isRejoining()) {
             // Ratis stops a member that stands for election from outside the configuration, as after an interrupted
             // repair.
-            LOG.warn("Raft shut down before this member had rejoined the quorum; restarting the node");
+            LOG.warn("Raft shut down before this member had rejoined the quorum; restarting the node, which"
+                    + " then continues to rejoin automatically");
             dependencies.fatalHandler().restartOnPurpose();
         } else if (!members.members().isEmpty() && !members.contains(config.self())) {
             dependencies.fatalHandler().removed(config.self());
@@ -477,7 +480,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
             dependencies
                     .fatalHandler()
                     .fatal(
-                            "Raft shut down unexpectedly: this member failed, or was removed from the quorum",
+                            "Raft shut down unexpectedly: this member failed, or was removed from the quorum"
+                                    + " (see the earlier log lines, and omnirelay quorum members list)",
                             new IllegalStateException("last role: " + role.getRole()));
         }
     }
@@ -490,7 +494,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
         try {
             DurableFiles.deleteTree(directory);
         } catch (IOException e) {
-            LOG.warn("Could not delete the replaced store {}; will retry at the next start", directory, e);
+            LOG.warn("Could not delete the replaced store {}; will retry at the next start. It is no longer"
+                    + " used, and only takes up disk space", directory, e);
         }
     }
 

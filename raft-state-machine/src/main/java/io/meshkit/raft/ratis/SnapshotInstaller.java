@@ -81,7 +81,9 @@ final class SnapshotInstaller {
                     position = download(source, downloadDirectory, applied, leaderFirstIndex);
                 } catch (IOException e) {
                     LOG.warn(
-                            "Failed to download a usable snapshot from {}, and discarded the download: {}",
+                            "Failed to download a usable snapshot from {}, and discarded the download: {}."
+                                    + " This node stays behind the leader until a download succeeds, and"
+                                    + " retries automatically",
                             source,
                             e.toString());
                     DurableFiles.deleteTree(downloadDirectory);

@@ -68,7 +68,11 @@ final class Database implements AutoCloseable {
                 if (!RocksDbErrors.isCompressionMissing(e)) {
                     throw RocksDbErrors.toStorageException("open", directory, e);
                 }
-                log.warn("RocksDB was built without {}; opening {} without that compression", compression, directory);
+                log.warn(
+                        "RocksDB was built without {}; opening {} without that compression, so the store"
+                                + " may use more disk space",
+                        compression,
+                        directory);
             }
         }
         throw new StorageException(
@@ -124,7 +128,9 @@ final class Database implements AutoCloseable {
             Manifest.fromLiveFiles(db.getLiveFiles(false)).recordFlushed(directory);
         } catch (IOException e) {
             log.warn(
-                    "Failed to record the length of the RocksDB manifest in {}; will retry at the next flush",
+                    "Failed to record the length of the RocksDB manifest in {}; will retry at the next flush."
+                            + " No data is affected, but a truncated manifest might go undetected at the"
+                            + " next start. Check this disk",
                     directory,
                     e);
         }

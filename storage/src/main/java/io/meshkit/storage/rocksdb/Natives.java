@@ -51,7 +51,8 @@ final class Natives {
             resource.close();
         } catch (Exception e) {
             log.warn(
-                    "Failed to close RocksDB's {}; its native memory may leak",
+                    "Failed to close RocksDB's {}; its native memory may leak until the process exits. No"
+                            + " action is needed unless this repeats",
                     resource.getClass().getSimpleName(),
                     e);
         }

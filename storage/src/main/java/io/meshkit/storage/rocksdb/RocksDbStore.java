@@ -258,7 +258,7 @@ public final class RocksDbStore implements OrderedStore {
                 if (forciblyClosedCount > 0) {
                     log.warn(
                             "Closed the store {} with {} snapshots and cursors still in use; reads through them"
-                                    + " will fail",
+                                    + " will fail. No data is lost, and no action is needed",
                             database.directory,
                             forciblyClosedCount);
                 }
@@ -280,7 +280,7 @@ public final class RocksDbStore implements OrderedStore {
         } catch (RocksDBException e) {
             log.warn(
                     "Failed to flush the store {} while closing it; the next start replays the missing"
-                            + " writes from the Raft log",
+                            + " writes from the Raft log. Check this disk",
                     database.directory,
                     e);
         }

@@ -67,7 +67,8 @@ final class StopSendingDetector {
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn(
                     "This Netty version does not report STOP_SENDING; cancelled HTTP/3 requests keep"
-                            + " running until their deadline",
+                            + " running until their deadline. Use the Netty version that this release ships"
+                            + " with",
                     e);
             return null;
         }

@@ -175,7 +175,7 @@ final class PolicyErrors {
                 "not-served",
                 endpoint.name(),
                 "the policy lists " + join(ways) + " for this endpoint, which this node does not serve",
-                "");
+                "These values have no effect on this node. Remove them, or enable the transport.");
     }
 
     static Finding nothingAllowed(EndpointResult endpoint) {
@@ -191,7 +191,8 @@ final class PolicyErrors {
                 Severity.WARNING,
                 "nothing-preferred-served",
                 endpoint.name(),
-                "no preferred transport and encoding is available, so every call counts as a downgrade",
+                "no preferred transport and encoding is available, so every call counts as a downgrade in"
+                        + " the metrics; allowed calls still succeed",
                 "Enable and allow HTTP/3 or gRPC for this endpoint.");
     }
 

@@ -51,7 +51,8 @@ public final class WatchedTls {
         if (!problems.isEmpty()) {
             // Do not fail the start, because the process's other endpoints may still work.
             LOG.error(
-                    "TLS certificates of {} are invalid, so connections may fail: {}",
+                    "TLS certificates of {} are invalid, so connections may fail: {}. Replace the files;"
+                            + " they are reloaded without a restart",
                     name,
                     String.join("; ", problems));
             problem = String.join("; ", problems);
@@ -189,6 +190,11 @@ public final class WatchedTls {
         }
         problem = reason;
         failures++;
-        LOG.error("TLS certificates of {} NOT reloaded, those loaded at {} stay in use: {}", name, usedSince, reason);
+        LOG.error(
+                "TLS certificates of {} NOT reloaded, those loaded at {} stay in use: {}. Correct the files before"
+                        + " the loaded certificates expire",
+                name,
+                usedSince,
+                reason);
     }
 }

@@ -103,7 +103,8 @@ class PolicyEvaluatorTest {
                         + "{'categories':[" + STRICT
                         + "],'endpoints':[{'name':'meshkit.v1.PeerService','transports':['http3','http2'],"
                         + "'encodings':['protobuf']}]}",
-                "not-served; WARNING; /metrics; ``; "
+                "not-served; WARNING; /metrics; "
+                        + "These values have no effect on this node. Remove them, or enable the transport.; "
                         + "{'endpoints':[{'name':'/metrics','transports':['http2','grpc'],'encodings':['raw','protobuf']}]}",
                 "nothing-allowed; ERROR; /metrics; "
                         + "Allow one of http3+raw, http2+raw, http1+raw, or enable another transport.; "

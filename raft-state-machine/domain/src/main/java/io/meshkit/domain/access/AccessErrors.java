@@ -234,7 +234,10 @@ final class AccessErrors {
     }
 
     static ErrorDetail tokenExpired(AccessToken token) {
-        return Errors.precondition("token " + token.getId() + " has expired", "Issue a new token.");
+        return Errors.precondition(
+                "token " + token.getId() + " has expired; it was valid until "
+                        + Instant.ofEpochMilli(Times.unixMs(token.getExpiresAt())),
+                "Issue a new token.");
     }
 
     static ErrorDetail renewalPeriodDiffers(AccessToken token) {

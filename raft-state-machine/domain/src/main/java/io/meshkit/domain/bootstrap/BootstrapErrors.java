@@ -1,4 +1,6 @@
 package io.meshkit.domain.bootstrap;
+import java.time.Instant;
+import io.meshkit.domain.validation.Times;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.Check;
@@ -175,7 +177,8 @@ final class BootstrapErrors {
     static ErrorDetail certificateExpired(WorkloadCertificate certificate) {
         return Errors.of(
                 ErrorCode.UNAUTHENTICATED,
-                "certificate " + certificate.getSerial() + " has expired",
+                "certificate " + certificate.getSerial() + " has expired; it was valid until "
+                        + Instant.ofEpochMilli(Times.unixMs(certificate.getExpiresAt())),
                 "Get a new certificate with a join token, and renew it before it expires.");
     }
 

@@ -100,6 +100,7 @@ final class ClusterErrors {
 
     static ErrorDetail lastActive(Cluster cluster) {
         return Errors.precondition(
-                "cluster " + cluster.getId() + " is the last ACTIVE one", "Promote another cluster first.");
+                "cluster " + cluster.getId() + " is the last ACTIVE one, and one cluster must stay ACTIVE",
+                "Promote another cluster first.");
     }
 }

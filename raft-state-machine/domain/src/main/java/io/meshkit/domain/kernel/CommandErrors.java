@@ -93,8 +93,10 @@ final class CommandErrors {
 
     static ErrorDetail revisionTooHigh(long floor) {
         return Errors.precondition(
-                "revisions would continue at " + floor + ", which is too close to the maximum of 2^53",
-                "Check this machine's clock, and the revision and time of the backup.");
+                "cannot restore or recover: revisions would continue at " + floor
+                        + ", which is too close to the maximum of 2^53",
+                "New revisions start at the current time in microseconds, or above those of the backup."
+                        + " Check this machine's clock, and the revision and time of the backup.");
     }
 
     static ErrorDetail leasesPaused(long remainingMs) {

@@ -65,7 +65,7 @@ final class PeerErrors {
     static ErrorDetail ownsShards(String peer, int ownedCount, int ledCount) {
         return Errors.precondition(
                 "peer " + peer + " still owns " + IndexScans.formatCount(ownedCount) + " shards and is the leader of "
-                        + IndexScans.formatCount(ledCount),
+                        + IndexScans.formatCount(ledCount) + " shards",
                 "Assign its shards to other peers first.");
     }
 }

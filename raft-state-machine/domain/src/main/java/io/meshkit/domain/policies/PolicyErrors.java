@@ -1,4 +1,6 @@
 package io.meshkit.domain.policies;
+import java.time.Instant;
+import io.meshkit.domain.validation.Times;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authorization;
@@ -99,7 +101,8 @@ final class PolicyErrors {
 
     static ErrorDetail approvalExpired(Approval approval) {
         return Errors.precondition(
-                "approval " + approval.getId() + " has expired",
+                "approval " + approval.getId() + " has expired; it was valid until "
+                        + Instant.ofEpochMilli(Times.unixMs(approval.getExpiresAt())),
                 "Have " + approval.getRequester() + " request a new approval.");
     }
 

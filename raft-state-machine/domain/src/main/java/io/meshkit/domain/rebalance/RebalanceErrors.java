@@ -16,7 +16,7 @@ final class RebalanceErrors {
 
     static ErrorDetail nothingToMove(String namespace) {
         return Errors.precondition(
-                "nothing needs to move in namespace " + namespace,
+                "no rebalance plan was created: nothing needs to move in namespace " + namespace,
                 "Specify the moves explicitly, or lower the policy's tolerancePercent.");
     }
 
@@ -40,13 +40,14 @@ final class RebalanceErrors {
 
     static ErrorDetail planOutdated(RebalancePlan plan) {
         return Errors.precondition(
-                "plan " + plan.getId() + " is out of date: all of its shards have changed since it was created",
+                "rebalance plan " + plan.getId()
+                        + " is out of date: all of its shards have changed since it was created",
                 "Cancel it, and create a new plan.");
     }
 
     static ErrorDetail illegalTransition(RebalancePlan plan, String action) {
         return Errors.precondition(
-                "plan " + plan.getId() + " is " + stateName(plan) + " and cannot be " + action,
+                "rebalance plan " + plan.getId() + " is " + stateName(plan) + " and cannot be " + action,
                 plan.hasEndedAt()
                         ? "Create a new plan."
                         : "To see its state, run: omnirelay mesh shards rebalance status " + plan.getNamespace());
@@ -65,7 +66,8 @@ final class RebalanceErrors {
 
     static ErrorDetail nothingToRollBack(RebalancePlan plan) {
         return Errors.precondition(
-                "plan " + plan.getId() + " has moved nothing, so it cannot be rolled back", "Cancel it instead.");
+                "rebalance plan " + plan.getId() + " has moved nothing, so it cannot be rolled back",
+                "Cancel it instead.");
     }
 
     private static String stateName(RebalancePlan plan) {

@@ -49,7 +49,8 @@ final class ReplicationErrors {
     static ErrorDetail invalidNodes(String field, Region region) {
         return Errors.invalid(
                 field + ".nodes",
-                "the node list of region " + region.getName() + " is empty or contains duplicates",
+                "the node list of region " + region.getName()
+                        + (region.getNodesCount() == 0 ? " is empty" : " contains duplicates"),
                 "Specify each of the quorum's nodes once.");
     }
 
@@ -101,7 +102,8 @@ final class ReplicationErrors {
 
     static ErrorDetail hasLeases(long count) {
         return Errors.precondition(
-                "this quorum holds " + count + " leases, whose ids could conflict with those of the primary",
+                "cannot follow a primary: this quorum holds " + count
+                        + " leases, whose ids could conflict with those of the primary",
                 "Stop its peers, leaders and workers, or point them at the primary."
                         + " Then wait until their leases have expired.");
     }
@@ -145,7 +147,8 @@ final class ReplicationErrors {
         return Errors.precondition(
                 "revision " + origin.getRevision() + " of region " + origin.getRegion()
                         + " is not the next change that this region expects",
-                "Resume replication from this region's current position.");
+                "The change was not applied. To check that replication continues, run:"
+                        + " omnirelay mesh replication status");
     }
 
     static ErrorDetail backfillSuperseded() {
@@ -175,7 +178,7 @@ final class ReplicationErrors {
 
     static ErrorDetail positionUnavailable(HashReplicatedRecordsRequest request) {
         return Errors.precondition(
-                "this region does not have the state at replication sequence "
+                "cannot compare the regions: this region does not have the state at replication sequence "
                         + request.getPosition().getSequence(),
                 "Compare the regions again after they have caught up with each other.");
     }

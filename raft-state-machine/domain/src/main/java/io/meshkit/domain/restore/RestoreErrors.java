@@ -18,13 +18,14 @@ final class RestoreErrors {
 
     static ErrorDetail incompleteCopy() {
         return Errors.precondition(
-                "this region was copying the primary's records, so its own are incomplete",
+                "cannot recover from this data alone:"
+                        + " this region was copying the primary's records, so its own are incomplete",
                 "Recover with --rejoin, or from a backup.");
     }
 
     static ErrorDetail otherRegionsExist(Replication replication) {
         return Errors.precondition(
-                "the quorum is one of " + replication.getRegionsCount()
+                "cannot recover from this data alone: the quorum is one of " + replication.getRegionsCount()
                         + " regions, and another may have newer records or be the primary by now",
                 "If this region was the primary, promote another one. Then recover with --rejoin."
                         + " If all other regions are lost, use --leave-replication, which creates an independent"

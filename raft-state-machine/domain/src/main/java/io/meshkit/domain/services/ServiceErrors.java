@@ -34,17 +34,21 @@ final class ServiceErrors {
 
     // Selecting peers
 
-    static ErrorDetail invalidRoles() {
+    static ErrorDetail invalidRoles(Service service) {
         return Errors.invalid(
                 "service.roles",
-                "a list of roles requires a label selector, and cannot be combined with a single role",
-                "Add a label selector and omit role, or specify only one role.");
+                service.getRole().isEmpty()
+                        ? "a list of roles requires a label selector"
+                        : "a list of roles cannot be combined with a single role",
+                "Specify either roles with a label selector, or a single role.");
     }
 
-    static ErrorDetail invalidAnyRole() {
+    static ErrorDetail invalidAnyRole(Service service) {
         return Errors.invalid(
                 "service.anyRole",
-                "a service of any role requires a label selector, and cannot specify a role",
+                service.getLabelSelector().isBlank()
+                        ? "a service that accepts peers of any role requires a label selector"
+                        : "a service that accepts peers of any role cannot specify a role",
                 "Omit anyRole, or specify only a label selector.");
     }
 

@@ -66,8 +66,10 @@ public final class ServiceHandlers {
                         service.getRolesCount() == 0
                                 || (service.getRole().isEmpty()
                                         && !service.getLabelSelector().isBlank()),
-                        ServiceErrors::invalidRoles)
-                .that(!service.getAnyRole() || ServiceRules.roles(service).isEmpty(), ServiceErrors::invalidAnyRole)
+                        () -> ServiceErrors.invalidRoles(service))
+                .that(
+                        !service.getAnyRole() || ServiceRules.roles(service).isEmpty(),
+                        () -> ServiceErrors.invalidAnyRole(service))
                 .text("service.description", service.getDescription())
                 .optionalId("service.shardNamespace", service.getShardNamespace())
                 .knownOrUnset("service.locality", service.getLocality())

@@ -41,12 +41,14 @@ final class ShardErrors {
 
     static ErrorDetail peerLeft(String id) {
         return Errors.precondition(
-                "peer " + id + " has left", "Assign the shard to a peer that is ALIVE, or register this one again.");
+                "peer " + id + " has left and cannot receive shards",
+                "Assign the shard to a peer that is ALIVE, or register this one again.");
     }
 
     static ErrorDetail peerQuarantined(String id) {
         return Errors.precondition(
-                "peer " + id + " is quarantined", "Assign the shard to an ACTIVE peer, or unquarantine this one.");
+                "peer " + id + " is quarantined and cannot receive shards",
+                "Assign the shard to an ACTIVE peer, or unquarantine this one.");
     }
 
     static ErrorDetail peerNotActive(Peer peer) {

@@ -332,7 +332,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
             abort(logInternalError("the server completed the call without a response", null));
         } else if (state.compareAndSet(State.OPEN, State.CLOSED)) {
             if (status.getCause() != null && status.getCode() == Status.Code.UNKNOWN) {
-                LOG.error("Call to {} failed unexpectedly", method.getFullMethodName(), status.getCause());
+                logUnexpectedFailure(status.getCause());
             }
             finish(status, trailers);
         }
@@ -354,6 +354,13 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
             }
             throwIfFatal(e);
         }
+    }
+
+    private void logUnexpectedFailure(@Nullable Throwable cause) {
+        LOG.error(
+                "Call to {} failed unexpectedly; only this call is affected. If this repeats, report a bug",
+                method.getFullMethodName(),
+                cause);
     }
 
     private StatusRuntimeException logInternalError(String message, @Nullable Throwable cause) {
@@ -453,7 +460,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         if (context.isCancelled() && failure instanceof StatusRuntimeException) {
             LOG.debug("{} failed after the call was cancelled", method.getFullMethodName(), failure);
         } else {
-            LOG.error("Call to {} failed unexpectedly", method.getFullMethodName(), failure);
+            logUnexpectedFailure(failure);
         }
         abort(unexpectedError(failure));
     }
