@@ -191,7 +191,7 @@ final class ClientErrors {
         return RegistryException.of(
                 ErrorCode.INTERNAL,
                 "expected " + expected + " leases in the keep-alive response, but got " + actual,
-                "");
+                "This may be a bug in the node. Check its log.");
     }
 
     static RegistryException lockNotHeld(String scope) {
@@ -234,7 +234,7 @@ final class ClientErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "cannot create " + count + " shards in namespace '" + namespace + "'",
-                "Specify a namespace and a count from 1 to " + countMax + ".");
+                namespace.isEmpty() ? "Specify a namespace." : "Specify a count from 1 to " + countMax + ".");
     }
 
     static RegistryException weightOutOfRange(double weight) {

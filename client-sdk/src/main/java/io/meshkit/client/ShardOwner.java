@@ -440,7 +440,8 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         try {
             if (!awaitClosed(options.closeWithin())) {
                 LOG.warn(
-                        "Timed out closing {}; its handlers are still working on the shards {}",
+                        "Timed out closing {}; its handlers are still working on the shards {}. Other workers"
+                                + " cannot take these over until the handlers return or the lease expires.",
                         lease,
                         heldShards.keySet());
             }

@@ -62,7 +62,8 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
         Optional<Shard> shard = shard(key);
         if (shard.isEmpty() && !noShardsLogged.getAndSet(true)) {
             LOG.warn(
-                    "Cannot route any key: {}", ClientErrors.noShards(namespace).getMessage());
+                    "Cannot route any key: {}. Check the namespace, or create its shards with omnirelay mesh"
+                            + " shards create.", ClientErrors.noShards(namespace).getMessage());
         }
         return shard.filter(Shard::hasHolder).map(this::route);
     }

@@ -67,7 +67,8 @@ public final class CapacityChecks {
         boolean hasConfigurableLimit = List.of("peer", "lease", "certificate").contains(kind.getKind());
         return Check.CAPACITY.warning(
                 "quorum",
-                kind.getRecords() + " of at most " + kind.getRecordsMax() + " " + kind.getKind() + " records exist",
+                kind.getRecords() + " of at most " + kind.getRecordsMax() + " " + kind.getKind() + " records"
+                        + " exist; new ones are refused at the limit",
                 "Remove the records that are no longer needed"
                         + (hasConfigurableLimit ? ", or raise limits.peers-max on every node." : "."));
     }

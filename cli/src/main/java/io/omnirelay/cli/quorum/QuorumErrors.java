@@ -211,7 +211,8 @@ final class QuorumErrors {
     static RegistryException memberChangeLost() {
         return RegistryException.of(
                 ErrorCode.LEADERSHIP_LOST,
-                "the leader no longer reports this membership change, so it may be incomplete",
+                "the leader no longer reports this membership change, so it may be incomplete; the leader may"
+                        + " have changed",
                 REPEAT_HINT);
     }
 
@@ -346,7 +347,7 @@ final class QuorumErrors {
     static RegistryException cachesNotWritable(IOException e) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot write the caches: " + FileErrors.describe(e),
+                "cannot write the startup caches: " + FileErrors.describe(e),
                 "Run this command as the owner of the installation, or set OMNIRELAY_AOT_DIR to a"
                         + " writable directory.");
     }

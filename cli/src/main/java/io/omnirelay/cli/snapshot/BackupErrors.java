@@ -47,7 +47,9 @@ final class BackupErrors {
 
     static RegistryException unreadable(String name, IOException cause) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "cannot read " + name + ": " + FileErrors.reason(cause), "", cause);
+                ErrorCode.INVALID_REQUEST, "cannot read " + name + ": " + FileErrors.reason(cause),
+                "Check the backup's path and permissions.",
+                cause);
     }
 
     static RegistryException contentHashMismatch(BackupFile file, long revision) {

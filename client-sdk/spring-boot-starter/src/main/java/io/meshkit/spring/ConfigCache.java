@@ -50,7 +50,9 @@ final class ConfigCache {
             }
         } catch (IOException e) {
             LOG.warn(
-                    "Failed to save config document {} in meshkit.config.cache-directory {}: {}",
+                    "Failed to save config document {} in meshkit.config.cache-directory {}: {}. A start during"
+                            + " a registry outage may fail or use older values. Check that the directory is"
+                            + " writable and has free space.",
                     document.getName(),
                     directory,
                     e.toString());

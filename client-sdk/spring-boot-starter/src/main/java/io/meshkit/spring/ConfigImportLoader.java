@@ -116,7 +116,9 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                 return Optional.of(ImportedDocument.absent(name));
             }
             if (e.code() == ErrorCode.FORBIDDEN && resource.isForDefaultProfile(name)) {
-                log.warn("Config document " + name + " is not imported, because the credential may not read it");
+                log.warn("Config document " + name + " is not imported, because the credential may not read it."
+                        + " It is the optional document of the default profile; if you use it, allow it with"
+                        + " omnirelay mesh access grant --config");
                 return Optional.empty();
             }
             throw SettingErrors.importFailed(resource, name, e);
@@ -140,14 +142,14 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                     .toList();
             // A partial set would give the application a combination of values that it has never run with.
             if (cachedDocuments.size() == resource.documents.size()) {
-                log.warn(problem + "; using the copy in " + directory);
+                log.warn(problem + "; using the copy in " + directory + ", which may be out of date");
                 return cachedDocuments;
             }
         }
         if (!resource.optional) {
             throw SettingErrors.registryUnreachable(resource, problem, cause);
         }
-        log.warn(problem + "; starting without it");
+        log.warn(problem + "; starting without it, because the import is optional");
         return resource.documents.stream()
                 .map(name -> ImportedDocument.offline(ImportedDocument.absent(name), false))
                 .toList();

@@ -46,7 +46,8 @@ final class ConfigUpdates {
                 pending.remove(version.getName());
                 if (version.isRequired() && !version.exists()) {
                     LOG.warn(
-                            "Config document {} was deleted; keeping its last values",
+                            "Config document {} was deleted; keeping its last values. The application needs it"
+                                    + " for its next start, so create it again with omnirelay mesh config put",
                             version.document().getName());
                 } else if (refresher.currentDocuments().stream()
                         .anyMatch(current -> current.document().equals(version.document()))) {

@@ -175,13 +175,15 @@ public final class MeshKitRegistration implements SmartLifecycle {
                 reportedReason = reason;
             }
             if (reportFailing) {
-                LOG.warn("Reported the application's down status to the registry after earlier failures");
+                LOG.warn("The registry accepts reports of why this application is out of service again; no"
+                        + " action is needed");
             }
             reportFailing = false;
         } catch (RuntimeException | LinkageError e) {
             if (running && !reportFailing) {
                 LOG.warn(
-                        "Failed to report the application's down status to the registry; will retry: {}", e.toString());
+                        "Failed to report why this application is out of service, so the registry may show an"
+                                + " outdated reason; will retry: {}", e.toString());
             }
             reportFailing = running;
         } finally {

@@ -110,9 +110,15 @@ final class SettingErrors {
     static MeshKitSettingException registryUnreachable(ConfigImport resource, String problem, RegistryException cause) {
         Path directory = resource.settings.cacheDirectory();
         return new MeshKitSettingException(
-                problem + (directory == null ? "" : ". There is no complete copy in " + directory),
+                problem + (directory == null
+                        ? ""
+                        : ". The cache in " + directory + " does not hold all documents of this import"),
                 "Check the quorum with omnirelay quorum status."
-                        + " To start during later outages, set meshkit.config.cache-directory, or import optional:"
+                        + " To start during later outages, "
+                        + (directory == null
+                                ? "set meshkit.config.cache-directory"
+                                : "keep that directory after a successful start has filled it")
+                        + ", or import optional:"
                         + resource + ".",
                 cause);
     }

@@ -169,8 +169,11 @@ final class AgentRoutes {
 
     private Reply maintenance(Request request, String id) throws InterruptedException {
         String reason = request.value("reason").isEmpty() ? "No reason was given." : request.value("reason");
-        if (request.value("enable").isEmpty() || reason.length() > REASON_CHARS_MAX) {
-            throw ConsulErrors.invalidMaintenanceRequest();
+        if (request.value("enable").isEmpty()) {
+            throw ConsulErrors.missingEnableParameter();
+        }
+        if (reason.length() > REASON_CHARS_MAX) {
+            throw ConsulErrors.maintenanceReasonTooLong(REASON_CHARS_MAX);
         }
         boolean isEnabled = request.flag("enable");
         return finish(

@@ -147,7 +147,8 @@ public final class ConsulApi implements AutoCloseable {
         } catch (InterruptedException e) {
             return Reply.text(503, "The agent is stopping.");
         } catch (RuntimeException e) {
-            log.accept("failed to answer " + request.method() + " " + request.path() + ": " + e);
+            log.accept("internal error (HTTP 500): failed to answer " + request.method() + " " + request.path()
+                    + ": " + e);
             return Reply.text(500, "Internal error in the agent. See the agent's log for the cause.");
         }
     }
@@ -210,7 +211,8 @@ public final class ConsulApi implements AutoCloseable {
         try {
             files.close();
         } catch (IOException e) {
-            log.accept("failed to unlock " + settings.directory() + ": " + FileErrors.reason(e));
+            log.accept("failed to unlock " + settings.directory() + "; the lock is released when this process"
+                    + " exits: " + FileErrors.reason(e));
         }
     }
 }

@@ -86,7 +86,8 @@ final class ConsulDns implements AutoCloseable {
                     }
                 } catch (IOException | RuntimeException e) {
                     consulAddress = null;
-                    log.accept("failed to forward a DNS query to the old Consul agent: " + e.getMessage());
+                    log.accept("failed to forward a DNS query to the old Consul agent, so the client gets"
+                            + " SERVFAIL: " + e.getMessage());
                     query.getHeader().setFlag(Flags.QR);
                     query.getHeader().setRcode(Rcode.SERVFAIL);
                     return Optional.of(query.toWire());

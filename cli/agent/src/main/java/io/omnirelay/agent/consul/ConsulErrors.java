@@ -223,17 +223,21 @@ final class ConsulErrors {
         return ApiException.invalid("A key in Meta must be 1 to 128 letters, digits, - and _.");
     }
 
-    static ApiException metaValueTooLong(int limit) {
-        return ApiException.invalid("A value in Meta can have at most " + limit + " characters.");
+    static ApiException metaValueTooLong(String key, int limit) {
+        return ApiException.invalid("The value of " + key + " in Meta can have at most " + limit + " characters.");
     }
 
     static ApiException invalidTaggedAddress() {
         return ApiException.invalid("Each of the TaggedAddresses needs an Address and a valid Port.");
     }
 
-    static ApiException definitionTooLarge(int checksMax) {
+    static ApiException tooManyChecks(int checksMax) {
         return ApiException.invalid(
-                "A service can have at most " + checksMax + " checks, and its definition at most 64 KiB of JSON.");
+                "A service can have at most " + checksMax + " checks.");
+    }
+
+    static ApiException definitionTooLarge() {
+        return ApiException.invalid("A service's definition, with its checks, can have at most 64 KiB of JSON.");
     }
 
     static ApiException tooManyServices(int limit) {
@@ -241,8 +245,12 @@ final class ConsulErrors {
                 429, "This agent has reached its limit of " + limit + " services. Deregister unused services.");
     }
 
-    static ApiException invalidMaintenanceRequest() {
-        return ApiException.invalid("Pass enable=true or enable=false, and a reason of at most 1024 characters.");
+    static ApiException missingEnableParameter() {
+        return ApiException.invalid("Pass enable=true or enable=false to turn maintenance mode on or off.");
+    }
+
+    static ApiException maintenanceReasonTooLong(int limit) {
+        return ApiException.invalid("The reason for maintenance can have at most " + limit + " characters.");
     }
 
     static ApiException registrationRejected(String service, RegistryException cause) {

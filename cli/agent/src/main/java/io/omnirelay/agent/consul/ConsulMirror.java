@@ -77,7 +77,8 @@ final class ConsulMirror implements AutoCloseable {
             snapshot.checks().keySet().removeAll(skippedIds);
             return Optional.of(snapshot);
         } catch (IOException | RuntimeException e) {
-            log.accept("failed to read the checks of the old Consul agent; will retry: " + e.getMessage());
+            log.accept("failed to read the checks of the old Consul agent, so the health of this host's"
+                    + " services may be stale; will retry: " + e.getMessage());
             return Optional.empty();
         }
     }
@@ -103,7 +104,8 @@ final class ConsulMirror implements AutoCloseable {
                 copyAll();
             }
         } catch (IOException | RuntimeException e) {
-            log.accept("failed to copy the registrations to Consul; will retry: " + e.getMessage());
+            log.accept("failed to copy the registrations to Consul, so Consul may lack some of this host's"
+                    + " services; will retry: " + e.getMessage());
         }
         Optional<Snapshot> snapshot = snapshot();
         if (!thread.isInterrupted()) {
@@ -154,7 +156,8 @@ final class ConsulMirror implements AutoCloseable {
                 }
                 uncopiedIds.remove(id);
             } catch (ApiException e) {
-                log.accept(id + ": failed to copy to Consul; will retry: " + e.getMessage());
+                log.accept(id + ": failed to copy to Consul, where this registration may be missing or"
+                        + " outdated; will retry: " + e.getMessage());
             }
         }
         if (uncopiedIds.isEmpty()) {

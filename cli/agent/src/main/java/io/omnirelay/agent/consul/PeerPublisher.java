@@ -123,7 +123,8 @@ final class PeerPublisher implements AutoCloseable {
             return next.down() == null ? REPAIR_INTERVAL : RENEWAL_INTERVAL;
         } catch (RegistryException e) {
             if (e.code() != lastFailure && !thread.isInterrupted()) {
-                log.accept("failed to update the registry; will retry: "
+                log.accept("failed to update the registry, so other hosts may miss this instance or see an"
+                        + " outdated status; will retry: "
                         + e.detail().getMessage());
             }
             lastFailure = e.code();

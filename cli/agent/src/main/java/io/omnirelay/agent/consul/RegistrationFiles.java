@@ -52,7 +52,8 @@ final class RegistrationFiles implements AutoCloseable {
                 try {
                     all.add(parse(new Fields(Fields.parse(Files.readString(file)))));
                 } catch (ApiException | IOException | DateTimeException e) {
-                    log.accept("skipping the damaged registration in " + file + ": " + e.getMessage());
+                    log.accept("skipping the damaged registration in " + file + "; register its service or node"
+                            + " checks again: " + e.getMessage());
                 }
             }
         }

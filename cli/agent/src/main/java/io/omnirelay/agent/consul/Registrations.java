@@ -142,9 +142,11 @@ final class Registrations implements AutoCloseable {
             checks.put(check.id(), check);
         }
         ServiceDefinition combined = new ServiceDefinition(request.service(), List.copyOf(checks.values()));
-        if (checks.size() > CHECKS_MAX
-                || PeerRecords.ascii(combined.toJson().toString()).length() > DEFINITION_CHARS_MAX) {
-            throw ConsulErrors.definitionTooLarge(CHECKS_MAX);
+        if (checks.size() > CHECKS_MAX) {
+            throw ConsulErrors.tooManyChecks(CHECKS_MAX);
+        }
+        if (PeerRecords.ascii(combined.toJson().toString()).length() > DEFINITION_CHARS_MAX) {
+            throw ConsulErrors.definitionTooLarge();
         }
         if (byId.size() > SERVICES_MAX && !byId.containsKey(id)) {
             throw ConsulErrors.tooManyServices(SERVICES_MAX);
@@ -303,7 +305,8 @@ final class Registrations implements AutoCloseable {
             try {
                 files.delete(id);
             } catch (IOException e) {
-                log.accept(id + ": failed to delete the saved registration: " + FileErrors.describe(e));
+                log.accept(id + ": failed to delete the saved registration of this deregistered service; its"
+                        + " file remains: " + FileErrors.describe(e));
             }
         } else if (registration != host
                 && checks.stream().anyMatch(check -> check.isCriticalForTooLong(now))
@@ -336,7 +339,7 @@ final class Registrations implements AutoCloseable {
         try {
             var unused = change.get();
         } catch (ApiException e) {
-            log.accept(registration.id() + ": " + e.getMessage());
+            log.accept(registration.id() + ": an automatic update of this registration failed: " + e.getMessage());
         }
     }
 

@@ -73,7 +73,7 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
                 throw ConsulErrors.invalidMetaKey();
             }
             if (value.length() > META_VALUE_CHARS_MAX) {
-                throw ConsulErrors.metaValueTooLong(META_VALUE_CHARS_MAX);
+                throw ConsulErrors.metaValueTooLong(key, META_VALUE_CHARS_MAX);
             }
         });
         for (JsonElement tagged : service.taggedAddresses().asMap().values()) {

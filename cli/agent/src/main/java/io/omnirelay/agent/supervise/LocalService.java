@@ -81,7 +81,8 @@ public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks)
                                 .withDeadline(deadline.compareTo(VERIFY_TIMEOUT) < 0 ? deadline : VERIFY_TIMEOUT));
             } catch (RegistryException e) {
                 if (e.code().retryable()) {
-                    log.accept("the registry is unavailable; registration will be retried: "
+                    log.accept("the registry is unavailable; registration will be retried, and clients cannot"
+                            + " discover the service until then: "
                             + e.detail().getMessage());
                     return;
                 }

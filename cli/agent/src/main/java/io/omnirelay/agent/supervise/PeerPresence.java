@@ -141,7 +141,7 @@ final class PeerPresence {
             return new DownReport(client, cause, CALL_TIMEOUT).record(service.peer());
         } catch (RegistryException e) {
             if (!e.code().retryable()) {
-                log.accept("failed to record why the service is down: "
+                log.accept("failed to record why the service is down, so the registry may show an outdated reason: "
                         + e.detail().getMessage());
             }
             return !e.code().retryable();
@@ -201,7 +201,8 @@ final class PeerPresence {
         @Override
         public void failed(RegistryException cause, boolean isFinal) {
             if (cause.code() != lastFailure) {
-                report("failed to register" + (isFinal ? ": " : "; will retry: ")
+                report("failed to register, so clients may not discover this service"
+                        + (isFinal ? ": " : "; will retry: ")
                         + cause.detail().getMessage());
             }
             lastFailure = cause.code();

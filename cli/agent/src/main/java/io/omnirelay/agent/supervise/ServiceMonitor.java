@@ -110,7 +110,8 @@ final class ServiceMonitor implements AutoCloseable {
             // close() was called.
         } catch (RuntimeException e) {
             if (!thread.isInterrupted()) {
-                log.accept("health monitoring has stopped after an unexpected error: " + e);
+                log.accept("health monitoring has stopped after an unexpected error; restart this omnirelay"
+                        + " process to resume it: " + e);
             }
         } finally {
             deregistrationTime.complete(presence.deregisteredAtNanos());

@@ -75,7 +75,8 @@ final class ClusterErrors {
     static RegistryException severalRegionsWithLostChanges(List<String> regions) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "the regions " + String.join(" and ", regions) + " may hold lost changes",
+                "the regions " + String.join(" and ", regions) + " may hold lost changes (writes that a forced"
+                        + " failover did not carry over)",
                 "Specify one of them: omnirelay mesh replication lost REGION");
     }
 

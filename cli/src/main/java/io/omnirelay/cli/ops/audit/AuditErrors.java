@@ -14,8 +14,8 @@ final class AuditErrors {
                 ErrorCode.CORRUPTION,
                 "audit entry " + stored.revision() + " breaks the hash chain: it has the hash " + stored.hex()
                         + ", but its content hashes to " + computed.hex(),
-                "This entry or an earlier one was modified. Verify with a client of the same version as the"
-                        + " nodes; an older one may not know all fields.");
+                "Verify with a client of the same version as the nodes, because an older one may not know all"
+                        + " fields. If that fails too, this entry or an earlier one was modified.");
     }
 
     static RegistryException nodeHashDiffers(NodeHash nodeHash, Link position) {

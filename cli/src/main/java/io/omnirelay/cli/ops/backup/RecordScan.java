@@ -113,7 +113,8 @@ public record RecordScan(Session session, @Nullable String node) {
                     ? lastError
                     : RegistryException.of(
                             ErrorCode.DEADLINE_EXCEEDED,
-                            "the registry has sent nothing for " + IDLE_TIMEOUT.toSeconds() + " s",
+                            "timed out reading the records: the registry has sent nothing for "
+                                    + IDLE_TIMEOUT.toSeconds() + " s",
                             "To check the quorum, run: omnirelay quorum status");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

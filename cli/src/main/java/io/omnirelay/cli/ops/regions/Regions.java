@@ -105,7 +105,8 @@ public final class Regions {
             } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
                 warnings.add(name + " is still copying the records, and cannot take over yet");
             } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {
-                warnings.add(name + " is not following the primary: add it again, or remove it");
+                warnings.add(name + " is not following the primary: add it again, or remove it (omnirelay mesh"
+                        + " replication add, or remove). Until then, it receives no changes");
             }
         }
         if (statusOf(status, status.getOwn().getRegion()).getRegion().isEmpty()) {

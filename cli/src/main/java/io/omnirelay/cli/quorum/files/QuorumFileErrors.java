@@ -7,6 +7,7 @@ import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.cli.snapshot.RestorePoint;
 import io.omnirelay.pki.QuorumAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -43,7 +44,8 @@ final class QuorumFileErrors {
     static RegistryException unsafeKeyDirectory(Path directory) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                directory + " is a link or belongs to another user, so the member's key cannot be stored there",
+                directory + (Files.isSymbolicLink(directory) ? " is a symbolic link" : " belongs to another user")
+                        + ", so the member's key cannot be stored there",
                 "Remove it, or specify another directory with --data.");
     }
 

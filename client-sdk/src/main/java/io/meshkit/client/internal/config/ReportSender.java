@@ -218,7 +218,7 @@ public final class ReportSender {
             capacity.degraded(RegistryException.of(
                     ErrorCode.LIMIT_EXCEEDED,
                     "the registry has reached its limit of config reports, so omnirelay mesh config"
-                            + " status omits this instance",
+                            + " status omits this instance; config updates still arrive",
                     "Close the live configs and reporters that are no longer used."));
         } else {
             capacity.succeeded();

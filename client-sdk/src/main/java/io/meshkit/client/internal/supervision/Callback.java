@@ -36,7 +36,7 @@ public final class Callback {
         if (thrown == null) {
             supervision.succeeded();
         } else if (isFinalCall) {
-            task.warn("has ended, and a callback has failed", TaskErrors.thrownBy(description, thrown));
+            task.warn("ignores an exception from a final callback", TaskErrors.thrownBy(description, thrown));
         } else {
             // This is ignored if the task was closed meanwhile, which may have interrupted the code.
             supervision.degraded(TaskErrors.thrownBy(description, thrown));

@@ -33,6 +33,23 @@ public final class Problems {
                 : cause.getClass().getName();
     }
 
+    /** Returns what a task's failure means for the application until a retry succeeds. */
+    static String consequence(TaskStatus.Kind kind) {
+        return switch (kind) {
+            case REGISTRATION -> "this instance may be missing from discovery, or listed with old values";
+            case LEASE -> "the lease may expire";
+            case CANDIDACY, LEADER_LOOP -> "this process may be unable to act as the leader";
+            case LOCK -> "this process may be unable to acquire or keep the lock";
+            case SHARD_OWNER -> "some of this worker's shards may be unserved";
+            case SHARD_ROUTER -> "its routes may be stale";
+            case WATCH, EVENT_DISPATCHER -> "its events are delayed";
+            case INFORMER, SERVICE_CACHE, LIVE_CONFIG -> "its data may be stale";
+            case CONFIG_REPORTER -> "omnirelay mesh config status may be out of date for this instance";
+            case CREDENTIAL_MONITOR -> "the credential may expire without renewal or warning";
+            case CERTIFICATE_KEEPER -> "the current certificate stays in use, and may expire";
+        };
+    }
+
     static String nextStep(RegistryException problem) {
         String hint = problem.detail().getHint();
         if (!hint.isEmpty()) {

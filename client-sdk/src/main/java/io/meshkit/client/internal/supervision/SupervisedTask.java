@@ -135,17 +135,25 @@ final class SupervisedTask {
                 return;
             }
         }
-        warn(severity == State.RETRYING ? "has failed and will retry" : "is degraded", error);
+        if (severity == State.RETRYING) {
+            warn("has failed and will retry", error, " Meanwhile, " + Problems.consequence(kind) + ".");
+        } else {
+            warn("is degraded", error);
+        }
     }
 
     void warn(String event, RegistryException error) {
+        warn(event, error, "");
+    }
+
+    private void warn(String event, RegistryException error, String consequence) {
         Throwable cause = error.getCause();
         boolean hasUsefulTrace = error.code() == ErrorCode.INTERNAL || (cause != null && cause.getCause() != null);
         supervisor
                 .log()
                 .warn(
                         kind + event + Problems.kindOf(error),
-                        "The " + title + " " + event + ": " + error.getMessage() + ". Next step: "
+                        "The " + title + " " + event + ": " + error.getMessage() + "." + consequence + " Next step: "
                                 + Problems.nextStep(error),
                         hasUsefulTrace ? cause : null);
     }
@@ -197,7 +205,7 @@ final class SupervisedTask {
             end(State.STOPPED);
             supervisor.onStopped(this);
         }
-        warn("has stopped", reason);
+        warn("has stopped", reason, " It does not restart automatically.");
     }
 
     synchronized void restart() {

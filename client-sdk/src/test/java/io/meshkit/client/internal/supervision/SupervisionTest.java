@@ -42,8 +42,10 @@ class SupervisionTest {
         assertThat(log)
                 .containsExactly(
                         "The leader loop billing has failed and will retry: NO_QUORUM: no majority."
+                                + " Meanwhile, this process may be unable to act as the leader."
                                 + " Next step: Check the quorum with omnirelay doctor.",
-                        "The leader loop billing has failed and will retry: FORBIDDEN: not you. Next step: Grant it.",
+                        "The leader loop billing has failed and will retry: FORBIDDEN: not you."
+                                + " Meanwhile, this process may be unable to act as the leader. Next step: Grant it.",
                         "The leader loop billing has recovered.");
         assertThat(task.status().state()).isEqualTo(State.RUNNING);
         assertThat(task.status().lastProblem()).isSameAs(REFUSAL);

@@ -32,7 +32,8 @@ final class ConstructorBoundBeans {
                     .toList();
             if (!keys.isEmpty()) {
                 LOG.warn(
-                        "{} is bound through its constructor, so a change of the keys {} needs a restart",
+                        "{} is bound through its constructor, so a change of the keys {} needs a restart of the"
+                                + " application; until then, the bean keeps its old values",
                         bean.asBindTarget().getType(),
                         keys);
             }

@@ -191,8 +191,8 @@ public final class MergedDiscovery implements AutoCloseable {
             } catch (RuntimeException | LinkageError e) {
                 if (!failing && !threads.isShutdown()) {
                     LOG.warn(
-                            "Failed to read service {} from another discovery client; will keep its {} instances and"
-                                    + " retry: {}",
+                            "Failed to read service {} from another discovery client; will keep its {}"
+                                    + " instances, which may be stale, and retry: {}",
                             serviceId,
                             others.instances().size(),
                             e.toString());
