@@ -33,7 +33,8 @@ final class ConsoleErrors {
     static RegistryException unusableCertificates(Exception cause) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "failed to load the context's TLS files: " + cause.getMessage(),
+                "failed to load the context's TLS files: "
+                        + (cause instanceof IOException ioError ? FileErrors.describe(ioError) : cause.getMessage()),
                 "Check ca, certificate and key in client.yaml.",
                 cause);
     }

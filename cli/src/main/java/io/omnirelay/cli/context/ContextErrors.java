@@ -26,8 +26,8 @@ final class ContextErrors {
     static RegistryException indirectEndpoints() {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the endpoints were not replaced: none of them is a member's address, so this context"
-                        + " may use a load balancer or a proxy",
+                "the context's endpoints were not replaced, because they seem to belong to a load balancer or a proxy:"
+                        + " none of them is a member's address",
                 "Add --force if this machine can reach the members directly.");
     }
 

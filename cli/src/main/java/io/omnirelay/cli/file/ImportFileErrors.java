@@ -37,7 +37,8 @@ final class ImportFileErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 file + " is in HCL, and only Consul's JSON can be imported",
-                "Import what the agent has loaded: curl localhost:8500/v1/agent/services | omnirelay mesh import -");
+                "Import the services from the running Consul agent instead:"
+                        + " curl localhost:8500/v1/agent/services | omnirelay mesh import -");
     }
 
     static RegistryException malformedJson(String file, Optional<String> position) {

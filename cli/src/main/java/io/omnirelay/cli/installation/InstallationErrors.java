@@ -18,7 +18,7 @@ final class InstallationErrors {
     static RegistryException jarsChanged(Path library) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the jars in " + library + " changed while their startup cache was being created",
+                "cannot create a startup cache: the jars in " + library + " changed while it was being built",
                 "Everything works without the caches, but starts more slowly."
                         + " To try again, run: omnirelay quorum train");
     }

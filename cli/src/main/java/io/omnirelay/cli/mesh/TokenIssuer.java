@@ -81,7 +81,7 @@ public record TokenIssuer<R extends Message>(
             throw new RegistryException(RegistryException.detail(
                             ErrorCode.INTERNAL,
                             "the secret could not be written, so " + description.apply(response) + " was revoked",
-                            "Fix the output destination, then issue another.")
+                            "Check the file or pipe that receives standard output, then issue another token.")
                     .setApplied(Applied.APPLIED_NO)
                     .build());
         }

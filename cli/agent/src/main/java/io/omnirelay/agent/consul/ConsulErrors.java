@@ -277,7 +277,7 @@ final class ConsulErrors {
 
     static ApiException missingCheckType(List<String> types) {
         return ApiException.invalid("A check needs either AliasService or one of the fields " + String.join(", ", types)
-                + ". Script checks are not supported, and cause this error when the consul command sends them.");
+                + ". Script checks are not supported.");
     }
 
     static ApiException reservedCheckId(String id) {

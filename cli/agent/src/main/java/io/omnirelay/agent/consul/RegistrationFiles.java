@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import io.omnirelay.agent.consul.Instance.Check;
 import io.omnirelay.agent.consul.Instance.Service;
 import io.omnirelay.agent.consul.http.ApiException;
+import io.omnirelay.cli.output.FileErrors;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -53,7 +54,8 @@ final class RegistrationFiles implements AutoCloseable {
                     all.add(parse(new Fields(Fields.parse(Files.readString(file)))));
                 } catch (ApiException | IOException | DateTimeException e) {
                     log.accept("skipping the damaged registration in " + file + "; register its service or node"
-                            + " checks again: " + e.getMessage());
+                            + " checks again: "
+                            + (e instanceof IOException ioError ? FileErrors.reason(ioError) : e.getMessage()));
                 }
             }
         }

@@ -35,8 +35,8 @@ final class RunErrors {
     static RegistryException lockForbidden(String scope, RegistryException cause) {
         return withHint(
                 cause,
-                "An administrator can allow this lock: omnirelay mesh access grant NAME --lock " + scope
-                        + " --context-out DIR");
+                "An administrator can create a credential for this lock with:"
+                        + " omnirelay mesh access grant NAME --lock " + scope + " --context-out DIR");
     }
 
     static RegistryException registryUnavailable(RegistryException cause) {

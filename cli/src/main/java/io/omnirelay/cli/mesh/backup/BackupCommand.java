@@ -184,7 +184,7 @@ public final class BackupCommand {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "cannot create " + FileErrors.describe(e),
-                    "Specify a directory that exists, or whose parent exists.",
+                    "Specify a directory that exists, or whose parent exists and is writable.",
                     e);
         }
     }

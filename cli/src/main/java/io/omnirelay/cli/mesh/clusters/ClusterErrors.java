@@ -38,7 +38,8 @@ final class ClusterErrors {
         return RegistryException.of(
                 ErrorCode.NO_QUORUM,
                 "the primary region is unavailable: " + cause.detail().getMessage(),
-                "A planned failover needs the primary. If it is down, use --force --dry-run to see what may be lost.",
+                "A planned failover needs the primary. If it is down, use --force --dry-run to see which writes"
+                        + " a forced failover may lose.",
                 cause);
     }
 
@@ -83,9 +84,10 @@ final class ClusterErrors {
     static RegistryException lostChangesIncomplete(RegionState region, long savedCount) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot save all changes that the forced failover lost: the history of " + region.getRegion()
-                        + " holds only " + savedCount + " of " + region.getLostRecords() + " lost changes",
-                "Nothing was dropped. Export the region's records (omnirelay mesh export, with its context), then"
+                "cannot rejoin " + region.getRegion() + ": rejoining discards the changes that the primary lacks,"
+                        + " and only " + savedCount + " of " + region.getLostRecords()
+                        + " could be saved from the region's history",
+                "Nothing was discarded. Run omnirelay mesh export with that region's client.yaml as --context, then"
                         + " repeat this command with --incomplete.");
     }
 }

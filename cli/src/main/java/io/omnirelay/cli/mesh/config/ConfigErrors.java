@@ -53,8 +53,8 @@ final class ConfigErrors {
     static RegistryException noEditor() {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "EDITOR is not set, and there is no terminal for vi",
-                "Set EDITOR, or use config get and config put.");
+                "cannot open an editor: EDITOR is not set, and the default, vi, needs a terminal",
+                "Set EDITOR, or use omnirelay mesh config get and omnirelay mesh config put.");
     }
 
     static RegistryException editorFailed(String failure) {

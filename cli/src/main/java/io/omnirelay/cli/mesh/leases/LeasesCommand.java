@@ -72,7 +72,7 @@ public final class LeasesCommand {
             throw RegistryException.of(
                     ErrorCode.LEASE_EXPIRED,
                     "lease " + leaseId + " has expired or was revoked",
-                    "Campaign or register again.");
+                    "To get a new lease, register the peer again, or campaign for the leadership again.");
         }
         return response.getLeasesCount() > 0 ? response.getLeases(0) : response;
     }

@@ -63,7 +63,7 @@ final class PeerErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--consul-api " + address
-                        + " is not a loopback address and has no token, so other hosts could use this agent's"
+                        + " needs a token: it is not a loopback address, so other hosts could use this agent's"
                         + " permissions",
                 "Listen on 127.0.0.1, or pass --consul-token-file with a random token of " + tokenCharsMin
                         + " or more characters.");
@@ -148,7 +148,9 @@ final class PeerErrors {
 
     static RegistryException consulDnsMissing() {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "the DNS options need --consul-dns", "Add --consul-dns 127.0.0.1:8600.");
+                ErrorCode.INVALID_REQUEST,
+                "--consul-dns-domain and --consul-dns-only-passing need --consul-dns",
+                "Add --consul-dns 127.0.0.1:8600.");
     }
 
     static RegistryException invalidDnsDomain(String domain) {
@@ -162,6 +164,6 @@ final class PeerErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "the datacenter '" + datacenter + "' cannot be part of a DNS name",
-                "Use letters, digits, - and _.");
+                "Pass --consul-datacenter with a name of up to 63 letters, digits, - and _.");
     }
 }
