@@ -82,7 +82,7 @@ public record ClientContext(
             boolean resolveNulls = true;
             tree = YamlReader.readValues(TextFiles.read(file), resolveNulls);
         } catch (IOException e) {
-            throw ClientErrors.invalidContext(file, "cannot be read: " + e.getMessage());
+            throw ClientErrors.invalidContext(file, "cannot be read: " + ClientErrors.whyUnreadable(e));
         } catch (YAMLException | TextLimits.ExceededException e) {
             throw ClientErrors.invalidContext(file, String.valueOf(e.getMessage()));
         }

@@ -3,6 +3,8 @@ package io.meshkit.client;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -15,6 +17,14 @@ final class ClientErrors {
             "Specify a directory that was written by omnirelay mesh bootstrap join.";
 
     private ClientErrors() {}
+
+    /** Returns why a file cannot be read. The messages of the two most common exceptions contain only its path. */
+    static String whyUnreadable(Exception cause) {
+        if (cause instanceof NoSuchFileException) {
+            return "no such file or directory";
+        }
+        return cause instanceof AccessDeniedException ? "permission denied" : String.valueOf(cause.getMessage());
+    }
 
     // Creating a client
 
@@ -71,7 +81,7 @@ final class ClientErrors {
     static RegistryException unreadableCertificate(Path file, Exception cause) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                file + " cannot be read as a certificate: " + cause.getMessage(),
+                file + " cannot be read as a certificate: " + whyUnreadable(cause),
                 USE_JOINED_DIRECTORY,
                 cause);
     }
@@ -87,7 +97,7 @@ final class ClientErrors {
     static RegistryException certificateWriteFailed(IOException cause) {
         return RegistryException.of(
                 ErrorCode.INTERNAL,
-                "the renewed certificate cannot be written: " + cause.getMessage(),
+                "the renewed certificate cannot be written: " + cause,
                 "Check that the directory is writable and has free space.",
                 cause);
     }
@@ -255,7 +265,8 @@ final class ClientErrors {
         return RegistryException.of(
                 ErrorCode.ALREADY_EXISTS,
                 "another process has registered as peer " + nodeId + ", so this one has released its shards",
-                "This is expected in a rolling update. Otherwise give each process its own node id.");
+                "This is expected in a rolling update. Otherwise give each process its own peer id, which"
+                        + " ShardOwnerOptions.withNodeId() sets.");
     }
 
     static RegistryException workerPeerRejected(String nodeId) {

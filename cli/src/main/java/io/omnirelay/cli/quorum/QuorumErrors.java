@@ -211,8 +211,8 @@ final class QuorumErrors {
     static RegistryException memberChangeLost() {
         return RegistryException.of(
                 ErrorCode.LEADERSHIP_LOST,
-                "the leader no longer reports this membership change, so it may be incomplete; the leader may"
-                        + " have changed",
+                "the membership change may be incomplete: the leader no longer reports its progress, possibly"
+                        + " because a new leader was elected",
                 REPEAT_HINT);
     }
 
@@ -286,7 +286,7 @@ final class QuorumErrors {
     static RegistryException clusterIdUnknown(Layout layout) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot determine the cluster ID: " + layout.clientYaml()
+                "cannot determine the quorum's cluster ID: " + layout.clientYaml()
                         + " does not exist, and the CA certificate does not contain the ID",
                 "Copy the quorum's client.yaml to " + layout.directory());
     }
@@ -299,7 +299,8 @@ final class QuorumErrors {
     static RegistryException credentialsAtRisk(List<String> problems) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "--strict is set, and some credentials might stop working. " + String.join(" ", problems),
+                "cannot recover with --strict, because some credentials might stop working. "
+                        + String.join(" ", problems),
                 "Fix these problems, or omit --strict.");
     }
 
@@ -322,10 +323,11 @@ final class QuorumErrors {
     static RegistryException directoryOutOfDate(String node, ErrorDetail error) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the quorum's directory is out of date: " + node + " is running, but authentication failed: "
+                "the keys in --data are out of date: " + node + " is running, but authentication failed: "
                         + Visible.escapeLine(error.getMessage()),
                 "A CA was rotated, or the administrator's credential is no longer valid."
-                        + " Replace this copy with the quorum's current directory, and save a new backup.");
+                        + " Replace the --data directory with a current copy of the quorum's directory, and save a"
+                        + " new backup.");
     }
 
     // Startup caches

@@ -78,7 +78,7 @@ final class BackupErrors {
                 folder.isDirectory()
                         ? "The backups hold " + folder.describeRestorable()
                                 + (historyCount > 1 ? ". Select another series of backups with --history." : ".")
-                        : "Specify the directory that contains it together with the earlier backups.");
+                        : "Specify the directory that contains this file and the earlier backups.");
     }
 
     static RegistryException revisionNotSaved(long revision, BackupFolder folder) {

@@ -116,9 +116,9 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                 return Optional.of(ImportedDocument.absent(name));
             }
             if (e.code() == ErrorCode.FORBIDDEN && resource.isForDefaultProfile(name)) {
-                log.warn("Config document " + name + " is not imported, because the credential may not read it."
-                        + " It is the optional document of the default profile; if you use it, allow it with"
-                        + " omnirelay mesh access grant --config");
+                log.warn("Config document " + name + " is not imported, because the credential cannot read it."
+                        + " It is the optional document of the default profile. If you need it, add its name to the"
+                        + " --config option of omnirelay mesh access grant.");
                 return Optional.empty();
             }
             throw SettingErrors.importFailed(resource, name, e);

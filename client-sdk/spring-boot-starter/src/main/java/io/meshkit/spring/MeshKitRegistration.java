@@ -175,7 +175,7 @@ public final class MeshKitRegistration implements SmartLifecycle {
                 reportedReason = reason;
             }
             if (reportFailing) {
-                LOG.warn("The registry accepts reports of why this application is out of service again; no"
+                LOG.warn("Reporting this application's out-of-service reason to the registry works again; no"
                         + " action is needed");
             }
             reportFailing = false;

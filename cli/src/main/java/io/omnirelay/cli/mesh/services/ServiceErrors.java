@@ -13,7 +13,7 @@ final class ServiceErrors {
     static RegistryException restrictionMissing() {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "no restriction is given for which peers may be endpoints of the service",
+                "the command does not specify which peers belong to the service",
                 "Specify --role, --selector, --cluster or --any-role.");
     }
 

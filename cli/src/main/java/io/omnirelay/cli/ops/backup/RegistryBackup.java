@@ -207,7 +207,7 @@ final class RegistryBackup {
             return KnownAuthorities.collect(session.call(
                     AuthorityServiceGrpc.getListAuthoritiesMethod(), ListAuthoritiesRequest.getDefaultInstance()));
         } catch (RegistryException e) {
-            err.println("warning: the backup does not list the CAs, so a recovery from it may not notice that its keys"
+            err.println("warning: the backup does not list the CAs, so a recovery from it may not detect CA keys that"
                     + " are out of date: " + Visible.escapeLine(e.detail().getMessage()));
             return List.of();
         }

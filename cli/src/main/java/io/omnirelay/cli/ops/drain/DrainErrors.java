@@ -28,7 +28,8 @@ final class DrainErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "standard input ended before you confirmed that the peers may serve again",
-                "The peers stay drained. Run the command in a terminal, or use --exec.");
+                "The peers stay drained until you run omnirelay mesh peers resume for each."
+                        + " Next time, run this command in a terminal, or use --exec.");
     }
 
     static RegistryException commandFailed(Map<String, String> failures) {
@@ -38,14 +39,15 @@ final class DrainErrors {
                         + failures.entrySet().stream()
                                 .map(failure -> failure.getKey() + " (" + failure.getValue() + ")")
                                 .collect(Collectors.joining(", ")),
-                "These peers stay drained, and later batches were not started.");
+                "These peers stay drained, and later batches were not started."
+                        + " Once a peer works again, run: omnirelay mesh peers resume ID");
     }
 
     static RegistryException resumedDuringDrain(Peer peer) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "peer " + peer.getId() + " was returned to service by "
-                        + peer.getMeta().getUpdatedBy() + " before it was drained",
+                        + peer.getMeta().getUpdatedBy() + " before its drain had finished",
                 "Check with that user, and then drain the peer again.");
     }
 }

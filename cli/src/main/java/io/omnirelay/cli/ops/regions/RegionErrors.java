@@ -33,8 +33,9 @@ final class RegionErrors {
     static RegistryException addedUnderAnotherName(String name, RegionState follower) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot add " + name + ": the specified quorum is already the region " + follower.getRegion(),
-                "Specify the client.yaml of " + name + " with --from-context.");
+                "cannot add region " + name + ": the quorum in --from-context is already the region "
+                        + follower.getRegion(),
+                "Set --from-context to the client.yaml of the quorum that should become " + name + ".");
     }
 
     static RegistryException noReplicationCertificate(String name) {

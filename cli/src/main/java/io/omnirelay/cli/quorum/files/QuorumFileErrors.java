@@ -92,10 +92,11 @@ final class QuorumFileErrors {
     static RegistryException backupOfAnotherCluster(RestorePoint point, Layout layout, String clusterId) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the backup belongs to cluster " + point.clusterId() + ", but " + layout.directory()
+                "the backup is from another quorum: it belongs to cluster " + point.clusterId()
+                        + ", but " + layout.directory()
                         + " belongs to cluster " + clusterId,
-                "Set --data to the directory of the backup's cluster."
-                        + " To load the backup into a different cluster, use: omnirelay mesh backup restore");
+                "Set --data to the directory of the quorum that was backed up."
+                        + " To load the backup into a different quorum, use: omnirelay mesh backup restore");
     }
 
     static RegistryException keysOutOfDate(Layout layout, List<QuorumAuthority> kinds, List<String> requiredKeys) {
@@ -106,10 +107,10 @@ final class QuorumFileErrors {
                         + " it."
                         + (kinds.stream().anyMatch(QuorumAuthority::isOnNodes)
                                 ? " The members have the keys of the workload CA and the member CA too:"
-                                        + " copy their tls/issuing-*.key here."
+                                        + " copy their tls/issuing-*.key to " + layout.tls() + "."
                                 : "")
                         + " If a key is lost and the quorum is still running, rotate that CA."
-                        + " If both are lost, create a new quorum and run: omnirelay mesh backup restore");
+                        + " If the quorum is lost too, create a new quorum and run: omnirelay mesh backup restore");
     }
 
     // Ports

@@ -53,6 +53,7 @@ final class NodeProcessErrors {
                         ? state.node() + " did not start, because it was removed from the quorum"
                         : state.message(),
                 "The remaining members were not restarted."
-                        + (outcome.isServing() ? " The quorum is still serving." : ""));
+                        + (outcome.isServing() ? " The quorum is still serving." : "")
+                        + " Before you resume the restart, check " + state.node() + " with: omnirelay quorum status");
     }
 }

@@ -191,7 +191,7 @@ public final class MergedDiscovery implements AutoCloseable {
             } catch (RuntimeException | LinkageError e) {
                 if (!failing && !threads.isShutdown()) {
                     LOG.warn(
-                            "Failed to read service {} from another discovery client; will keep its {}"
+                            "Failed to read service {} from another discovery client; will keep the {} known"
                                     + " instances, which may be stale, and retry: {}",
                             serviceId,
                             others.instances().size(),
