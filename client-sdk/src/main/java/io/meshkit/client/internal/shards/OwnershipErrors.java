@@ -18,17 +18,17 @@ final class OwnershipErrors {
     static RegistryException slowHandler(@Nullable HeldShard shard, String activity, long nanos) {
         return RegistryException.of(
                 ErrorCode.DEADLINE_EXCEEDED,
-                shard + ": its handler has been " + activity + " for " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s",
+                shard + ": " + activity + " has not finished after " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s",
                 "Take a thread dump to see where it is blocked. No other worker can take the shard meanwhile.");
     }
 
     static RegistryException nodeIdInUse(String worker, RegistryException rejection) {
         return RegistryException.of(
                 rejection.code(),
-                "another process has the node id of " + worker
+                "another process has the peer id of " + worker
                         + ", or an earlier process exited without deregistering: "
                         + rejection.detail().getMessage(),
-                "Give each process its own node id."
+                "Give each process its own peer id with ShardOwnerOptions.withNodeId()."
                         + " This process gets its shards when the other process's lease expires.");
     }
 

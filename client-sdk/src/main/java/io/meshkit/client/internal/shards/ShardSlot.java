@@ -85,11 +85,11 @@ final class ShardSlot {
     enum Phase {
         FREE(""),
         CLAIMING(""),
-        STARTING("starting"),
+        STARTING("ShardHandler.acquired()"),
         SERVING(""),
-        STOPPING("releasing it"),
-        DRAINING("releasing it"),
-        LOSING("stopping"),
+        STOPPING("ShardHandler.released()"),
+        DRAINING("the CompletionStage of ShardHandler.released()"),
+        LOSING("ShardHandler.lost()"),
         STOPPED(""),
         RELEASING("");
 

@@ -36,7 +36,7 @@ public final class Callback {
         if (thrown == null) {
             supervision.succeeded();
         } else if (isFinalCall) {
-            task.warn("ignores an exception from a final callback", TaskErrors.thrownBy(description, thrown));
+            task.warn("had a callback fail during shutdown", TaskErrors.thrownBy(description, thrown));
         } else {
             // This is ignored if the task was closed meanwhile, which may have interrupted the code.
             supervision.degraded(TaskErrors.thrownBy(description, thrown));

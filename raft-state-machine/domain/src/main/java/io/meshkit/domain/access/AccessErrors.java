@@ -182,7 +182,7 @@ final class AccessErrors {
         return Errors.invalid(
                 "binding.locks",
                 "a binding of the role " + LockRole.NAME + " must list its locks",
-                "Specify the locks. Release 0.3.0 omits them from exports, so export with a newer CLI.");
+                "Specify the locks. If release 0.3.0 exported this binding, export it again with a newer CLI.");
     }
 
     static ErrorDetail locksWithoutLockRole() {
@@ -242,7 +242,7 @@ final class AccessErrors {
 
     static ErrorDetail renewalPeriodDiffers(AccessToken token) {
         return Errors.precondition(
-                "token " + token.getId() + " is already renewable with another period",
-                "To change the period, issue a new token.");
+                "token " + token.getId() + " is already renewable, and its renewal period cannot be changed",
+                "Issue a new token with the period that you need.");
     }
 }

@@ -110,7 +110,8 @@ final class BootstrapErrors {
         return Errors.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "no issuing policy covers " + description,
-                "Have an administrator add or extend an issuing policy to cover this identity.");
+                "Have an administrator add or extend an issuing policy to cover this identity, with:"
+                        + " omnirelay mesh bootstrap policies put");
     }
 
     static ErrorDetail policyLimitExceeded(String field, String requested, String allowed, String description) {

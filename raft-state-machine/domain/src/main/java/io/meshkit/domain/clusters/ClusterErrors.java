@@ -54,13 +54,14 @@ final class ClusterErrors {
 
     static ErrorDetail hasPeers(String id, int peerCount) {
         return Errors.precondition(
-                "cluster " + id + " has " + IndexScans.formatCount(peerCount) + " peers",
+                "cluster " + id + " cannot be deleted, because it has " + IndexScans.formatCount(peerCount) + " peers",
                 "Deregister its peers or move them to another cluster first.");
     }
 
     static ErrorDetail hasDependents(int dependentCount, String id) {
         return Errors.precondition(
-                IndexScans.formatCount(dependentCount) + " clusters depend on cluster " + id,
+                IndexScans.formatCount(dependentCount) + " clusters depend on cluster " + id
+                        + ", so it cannot be deleted",
                 "Remove it from their dependencies first.");
     }
 
@@ -93,9 +94,9 @@ final class ClusterErrors {
             Cluster cluster, ClusterState to, ClusterTransitions.Rpc rpc, String allowedTransitions) {
         return Errors.precondition(
                 "cluster " + cluster.getId() + " cannot go from " + ClusterTransitions.displayName(cluster.getState())
-                        + " to " + ClusterTransitions.displayName(to) + " by "
-                        + rpc.name().toLowerCase(Locale.ROOT),
-                "From its current state, it can go to: " + allowedTransitions + ".");
+                        + " to " + ClusterTransitions.displayName(to) + " with the "
+                        + rpc.name().toLowerCase(Locale.ROOT) + " operation",
+                "Use one of these transitions: " + allowedTransitions + ".");
     }
 
     static ErrorDetail lastActive(Cluster cluster) {

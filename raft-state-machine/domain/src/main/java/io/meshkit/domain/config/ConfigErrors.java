@@ -72,7 +72,7 @@ final class ConfigErrors {
     static ErrorDetail systemDocumentAsText(String name) {
         return Errors.invalid(
                 "text",
-                "the registry reads " + name + " itself, so it cannot be a text document",
+                "config " + name + " cannot be a text document, because it configures the registry itself",
                 "Store it as a structured document, with --format structured.");
     }
 

@@ -104,8 +104,8 @@ final class CommandErrors {
                         ErrorCode.NO_QUORUM,
                         "new leases are paused, because a leader or worker from before the registry was restored"
                                 + " may hold its lease for another " + Math.ceilDiv(remainingMs, 1_000) + " s",
-                        "Retry after that time. If all earlier leaders and workers have stopped, an"
-                                + " administrator can restore a new backup with --skip-lease-wait.")
+                        "Wait, and then retry. If all earlier leaders and workers have stopped, an administrator can"
+                                + " end the pause by saving a backup and restoring it with --skip-lease-wait.")
                 .setRetryDelay(Times.duration(Math.min(remainingMs, LeasePauses.RETRY_DELAY_MS_MAX)))
                 .build();
     }
@@ -120,8 +120,9 @@ final class CommandErrors {
 
     static ErrorDetail writesFenced(String region) {
         return Errors.precondition(
-                "an operator has fenced the writes of region " + region,
-                "To allow writes again, run: omnirelay mesh replication unfence");
+                "an operator has fenced (blocked) writes in region " + region,
+                "To see who did so and why, run 'omnirelay mesh audit list --rpc FenceWrites'."
+                        + " To allow writes again, run: omnirelay mesh replication unfence");
     }
 
     static ErrorDetail writesPaused(Failover failover) {
@@ -163,7 +164,7 @@ final class CommandErrors {
                 .toList();
         return Errors.precondition(
                         "region " + localRegion + " cannot accept this request: the primary is " + topology.primary()
-                                + ", since epoch " + topology.epoch(),
+                                + " (failover epoch " + topology.epoch() + ")",
                         "Send the request to " + String.join(" or ", nodes) + ".")
                 .toBuilder()
                 .setPrimary(address)

@@ -16,7 +16,7 @@ final class LeadershipErrors {
     static ErrorDetail hasLeader(Leadership.Builder scope) {
         return Errors.precondition(
                 "election " + scope.getScope() + " already has the leader " + scope.getLeaderId(),
-                "Set queue to wait for the leadership, or retry later.");
+                "Retry later, or set queue to true in the request to wait for the leadership.");
     }
 
     static ErrorDetail tooManyCandidates(String scope) {

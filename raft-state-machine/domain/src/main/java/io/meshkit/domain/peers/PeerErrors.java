@@ -18,8 +18,8 @@ final class PeerErrors {
 
     static ErrorDetail downBeforeLeaving(Peer current) {
         return Errors.precondition(
-                "peer " + current.getId() + " has not left, so it cannot be registered as down",
-                "Call LeavePeer with the reason instead.");
+                "peer " + current.getId() + " cannot be registered as down, because it exists and may still be running",
+                "To mark an existing peer as down, call LeavePeer with the reason.");
     }
 
     static ErrorDetail alreadyExists(Peer current) {
@@ -27,7 +27,7 @@ final class PeerErrors {
                 "peer",
                 current.getId(),
                 current.getMeta().getModRevision(),
-                "To replace the peer, pass its etag as if_match. Otherwise, update individual fields.");
+                "To replace the peer, pass its etag as if_match. To change individual fields, call UpdatePeer.");
     }
 
     static ErrorDetail noLabels() {
