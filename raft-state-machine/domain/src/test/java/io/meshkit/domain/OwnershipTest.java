@@ -177,7 +177,7 @@ class OwnershipTest {
     void secondProcessOfANodeWaitsForTheFirst() {
         Registry.Answer second = registry.mutate(ShardFleet.register("a"));
         assertThat(second.code()).isEqualTo(ErrorCode.ALREADY_EXISTS);
-        assertThat(second.error().getHint()).contains("lease " + leaseA).contains("own node id");
+        assertThat(second.error().getHint()).contains("lease " + leaseA).contains("own peer id");
         fleet.leave("a");
         assertThat(registry.mutate(ShardFleet.register("a")).error()).isNull();
     }

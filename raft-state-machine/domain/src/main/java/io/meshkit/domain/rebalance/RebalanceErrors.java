@@ -32,8 +32,8 @@ final class RebalanceErrors {
         return Errors.ofField(
                 ErrorCode.PRECONDITION_FAILED,
                 field + ".toNodeId",
-                "node " + requestedMove.getToNodeId() + " cannot receive shards: it " + refusal,
-                "Choose another node.");
+                "peer " + requestedMove.getToNodeId() + " cannot receive shards: it " + refusal,
+                "Choose another peer.");
     }
 
     // Existing plans

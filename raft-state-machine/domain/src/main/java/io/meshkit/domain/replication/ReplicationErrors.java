@@ -58,7 +58,7 @@ final class ReplicationErrors {
         return Errors.invalid(
                 field,
                 field + " is not a valid description of the regions",
-                "Pass the record that the primary returned from AddRegion.");
+                "Call AddRegion in the primary region, and pass the replication record of its response unchanged.");
     }
 
     static ErrorDetail wrongQuorumId(Region region) {
@@ -90,13 +90,14 @@ final class ReplicationErrors {
 
     static ErrorDetail notAdded() {
         return Errors.precondition(
-                "this quorum is not in the primary's list of regions",
-                "First run at the primary: omnirelay mesh replication add");
+                "cannot follow the primary region: this quorum has not been added to its list of regions",
+                "To add it, run against the primary region:"
+                        + " omnirelay mesh replication add REGION --from-context THIS_QUORUM/client.yaml");
     }
 
     static ErrorDetail wouldFollowItself() {
         return Errors.precondition(
-                "this quorum is listed as the primary, and cannot follow itself",
+                "this quorum cannot follow itself: the request specifies it as the primary region",
                 "To set it up as a primary, run: omnirelay mesh replication start");
     }
 
@@ -104,25 +105,28 @@ final class ReplicationErrors {
         return Errors.precondition(
                 "cannot follow a primary: this quorum holds " + count
                         + " leases, whose ids could conflict with those of the primary",
-                "Stop its peers, leaders and workers, or point them at the primary."
+                "Stop the applications that use this quorum, or point them at the primary."
                         + " Then wait until their leases have expired.");
     }
 
     static ErrorDetail wouldLoseAdministrators() {
         return Errors.precondition(
-                "the primary's role bindings would replace those of all administrators of this quorum",
-                "First grant mesh.admin in a binding whose id begins with '" + ReplicatedScope.LOCAL_BINDING + "'.");
+                "cannot follow the primary region: copying its role bindings would replace those of the joining"
+                        + " quorum, whose administrators could all lose access",
+                "On the joining quorum, first grant mesh.admin in a binding whose id begins with '"
+                        + ReplicatedScope.LOCAL_BINDING + "'. Replication keeps such bindings.");
     }
 
     static ErrorDetail wouldReplaceRecords(String example) {
         return Errors.precondition(
-                "this quorum holds records that the primary's would replace, such as " + example,
-                "Save them with 'omnirelay mesh export', then retry with --replace.");
+                "cannot follow the primary region: copying its records would replace those of the joining quorum,"
+                        + " such as " + example,
+                "To save them, run 'omnirelay mesh export' against the joining quorum. Then retry with --replace.");
     }
 
     static ErrorDetail hasFollowers(String region) {
         return Errors.precondition(
-                "region " + region + " cannot leave while other regions follow it",
+                "region " + region + " cannot leave replication: it is the primary, and other regions follow it",
                 "Promote one of them, or remove them all first.");
     }
 
@@ -178,8 +182,8 @@ final class ReplicationErrors {
 
     static ErrorDetail positionUnavailable(HashReplicatedRecordsRequest request) {
         return Errors.precondition(
-                "cannot compare the regions: this region does not have the state at replication sequence "
-                        + request.getPosition().getSequence(),
+                "cannot compare the regions: this region has not received replicated change "
+                        + request.getPosition().getSequence() + ", or no longer has its records as of that change",
                 "Compare the regions again after they have caught up with each other.");
     }
 
@@ -187,7 +191,8 @@ final class ReplicationErrors {
 
     static ErrorDetail bindingsNotReplicated() {
         return Errors.precondition(
-                "bindings are not replicated, so a shared credential would have no rights in other regions",
+                "cannot share credentials: role bindings are not replicated, so a shared credential would have"
+                        + " no rights in other regions",
                 "Remove all regions, then restart replication with bindings included.");
     }
 
@@ -241,9 +246,10 @@ final class ReplicationErrors {
 
     static ErrorDetail noPrimaryInSource() {
         return Errors.precondition(
-                "the recovery source lists no primary to follow, because this quorum was not one of"
-                        + " several regions at that time",
-                "Recover from another source. Alternatively, recover with --leave-replication, and then"
-                        + " run: omnirelay mesh replication add");
+                "cannot recover with --rejoin: the backup or data directory dates from when this quorum was not"
+                        + " replicating with other regions, so it has no primary to follow",
+                "Recover from data that was saved while replication was set up. Alternatively, recover with"
+                        + " --leave-replication, and then run against the primary region:"
+                        + " omnirelay mesh replication add");
     }
 }

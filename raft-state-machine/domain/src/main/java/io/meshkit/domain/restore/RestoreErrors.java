@@ -18,16 +18,17 @@ final class RestoreErrors {
 
     static ErrorDetail incompleteCopy() {
         return Errors.precondition(
-                "cannot recover from this data alone:"
-                        + " this region was copying the primary's records, so its own are incomplete",
-                "Recover with --rejoin, or from a backup.");
+                "cannot recover from this data alone: its records are incomplete, because the region had not"
+                        + " finished copying them from the primary region",
+                "Recover with --rejoin to copy them again, or recover from a backup.");
     }
 
     static ErrorDetail otherRegionsExist(Replication replication) {
         return Errors.precondition(
                 "cannot recover from this data alone: the quorum is one of " + replication.getRegionsCount()
                         + " regions, and another may have newer records or be the primary by now",
-                "If this region was the primary, promote another one. Then recover with --rejoin."
+                "If this region was the primary, promote another one. Then recover with --rejoin, which"
+                        + " copies the primary's records."
                         + " If all other regions are lost, use --leave-replication, which creates an independent"
                         + " quorum.");
     }
@@ -47,7 +48,8 @@ final class RestoreErrors {
 
     static ErrorDetail restoreNotReplicated(String region) {
         return Errors.precondition(
-                "this quorum is region " + region + ", and the restore would not be replicated to the other regions",
+                "cannot restore the backup: this quorum is region " + region
+                        + ", and the restore would not be replicated to the other regions",
                 "First run 'omnirelay mesh replication leave'. After the restore, add the other regions again.");
     }
 
@@ -68,7 +70,8 @@ final class RestoreErrors {
 
     static ErrorDetail partOutOfOrder(long receivedParts, long parts) {
         return Errors.precondition(
-                "the registry has received " + receivedParts + " parts of the backup, but the request expects " + parts,
+                "cannot continue the restore: the registry has received " + receivedParts
+                        + " parts of the backup, but the client reports having sent " + parts,
                 "Start the restore again.");
     }
 }

@@ -149,22 +149,23 @@ final class ServiceErrors {
     static ErrorDetail anyRoleNotConfirmed() {
         return Errors.invalid(
                 "service.role",
-                "the service selects peers only by their labels, so a credential that is limited to another role"
-                        + " could take its traffic",
+                "the service selects peers only by their labels, so a peer of any role could take its traffic"
+                        + " by registering with those labels",
                 "Specify the role of its peers (--role), or confirm that any peer may join (--any-role, or anyRole).");
     }
 
     static ErrorDetail roleNotCovered(String principal) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
-                principal + " may not add a peer role that its bindings do not cover to a service",
-                "Use your own role, or have an administrator with an unrestricted binding change the service.");
+                principal + " may not change the service to select a peer role for which it has no permission",
+                "Select only peer roles that your bindings allow, or have an administrator with an unrestricted"
+                        + " binding change the service.");
     }
 
     static ErrorDetail nameNotCovered(String principal) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
-                principal + " may not give a service the name of a role that its bindings do not cover",
+                principal + " may not create the service: it has no permission for the peer role of the same name",
                 "Choose another name, or have an administrator with an unrestricted binding create the service.");
     }
 }

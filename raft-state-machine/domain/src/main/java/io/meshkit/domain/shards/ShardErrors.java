@@ -22,7 +22,7 @@ final class ShardErrors {
 
     static ErrorDetail stillHeld(Shard shard) {
         return Errors.precondition(
-                "shard " + shard.getNamespace() + "/" + shard.getShardId() + " is held by "
+                "cannot delete shard " + shard.getNamespace() + "/" + shard.getShardId() + ": it is held by "
                         + shard.getHolder().getNodeId(),
                 "Set its status to DISABLED, and delete it after the worker has released it.");
     }
@@ -117,7 +117,7 @@ final class ShardErrors {
         return Errors.invalid(
                 "nodes",
                 "there is no active peer to place the shards on",
-                "Register a peer, or specify the nodes to simulate.");
+                "Register a peer, or specify the peer ids to simulate.");
     }
 
     static ErrorDetail tooManyShardsToSimulate(SimulateShardsRequest request) {
@@ -133,9 +133,9 @@ final class ShardErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 "nodes",
-                "simulating " + shards + " shards on " + nodes + " nodes exceeds the limit of "
+                "simulating " + shards + " shards on " + nodes + " peers exceeds the limit of "
                         + DomainLimits.SIMULATION_PAIRS_MAX + " combinations",
-                "Specify fewer nodes.");
+                "Specify fewer peers.");
     }
 
     private static String describeHolder(@Nullable Shard shard) {

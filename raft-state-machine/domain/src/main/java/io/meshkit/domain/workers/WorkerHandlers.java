@@ -107,11 +107,11 @@ public final class WorkerHandlers {
                     "worker",
                     WORKER.refOf(current).name(),
                     current.getMeta().getModRevision(),
-                    "Another process is registered under this node id, with lease "
+                    "Another process is registered under this peer id, with lease "
                             + current.getLease().getId()
                             + ". If it has stopped, retry after its lease expires in at most "
                             + Times.ms(current.getLease().getTtl())
-                            + " ms. Otherwise, give each process its own node id."));
+                            + " ms. Otherwise, give each process its own peer id."));
         }
         if (!PeerKind.PEER.exists(context.view(), PeerKind.PEER.ref(requestedWorker.getNodeId()))) {
             return Decision.refuse(Errors.missingReference(

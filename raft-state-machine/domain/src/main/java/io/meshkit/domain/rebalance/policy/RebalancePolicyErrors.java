@@ -28,15 +28,15 @@ final class RebalancePolicyErrors {
     static ErrorDetail preferredAndExcluded(Collection<String> nodes) {
         return Errors.invalid(
                 "rebalancePolicy.preferredNodes",
-                "these nodes are both preferred and excluded: " + String.join(", ", nodes),
-                "Put each node in only one of the two lists.");
+                "these peers are both preferred and excluded: " + String.join(", ", nodes),
+                "Put each peer in only one of the two lists.");
     }
 
     static ErrorDetail nodeLimitAboveTotal(RebalancePolicy policy) {
         return Errors.invalid(
                 "rebalancePolicy.inFlightPerNodeMax",
                 "the limit of " + policy.getInFlightPerNodeMax()
-                        + " concurrent moves per node exceeds the total limit of " + policy.getInFlightMax(),
+                        + " concurrent moves per peer exceeds the total limit of " + policy.getInFlightMax(),
                 "Lower inFlightPerNodeMax, or raise inFlightMax.");
     }
 }
