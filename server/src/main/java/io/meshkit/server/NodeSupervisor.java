@@ -212,8 +212,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
                 return;
             } catch (RuntimeException e) {
                 LOG.warn(
-                        "Failed to keep this corrupted node voting until the other members can do without"
-                                + " it; restarting it for repair now. To check that they still have a majority, run:"
+                        "This corrupted node is restarting for repair now, because an error ended its wait for"
+                                + " the other members to form a majority without it. If they have none, the quorum"
+                                + " is unavailable. To check, run:"
                                 + " omnirelay quorum status",
                         e);
             } finally {

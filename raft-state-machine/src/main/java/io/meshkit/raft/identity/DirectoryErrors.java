@@ -43,7 +43,7 @@ final class DirectoryErrors {
     static RegistryException startNotRecorded(NodeId member, IOException cause) {
         return RegistryException.of(
                 ErrorCode.INTERNAL,
-                "failed to record on disk that member " + member + " has started: " + cause.getMessage(),
+                "failed to record on disk that member " + member + " has started: " + cause,
                 "Check the disk of the node that returned this error.",
                 cause);
     }
@@ -91,7 +91,7 @@ final class DirectoryErrors {
     static StartupException sourceOfAnotherCluster(Path directory, Identity identity, UUID clusterId) {
         return new StartupException(
                 directory + " belongs to cluster " + identity.clusterId() + ", not to " + clusterId,
-                "Specify a member of this quorum with --from, or the other quorum's directory with --data.");
+                "--from and --data must refer to the same quorum. Correct one of them.");
     }
 
     static StartupException sourceWithMixedFiles(Path directory) {
@@ -125,8 +125,8 @@ final class DirectoryErrors {
                 "the files of a recovery were unpacked over newer data in " + directory
                         + ": this node has already run since that recovery",
                 "Move the directory away and start this node with an empty one, so that it copies the"
-                        + " data from the other members. If a majority was overwritten, recover the quorum"
-                        + " again.");
+                        + " data from the other members. If this happened on a majority of the members,"
+                        + " run omnirelay quorum recover again instead.");
     }
 
     private static String mixedFiles(Path directory) {

@@ -103,7 +103,7 @@ public final class StaleDirectoryCheck {
                 LOG.error(
                         "Member {} was started on an old copy of its data directory: {}. If a majority of the"
                                 + " members runs on old copies, all writes since the copies were taken are lost."
-                                + " Otherwise it rejoins and copies the current data automatically",
+                                + " Otherwise that member rejoins and copies the current data automatically",
                         member,
                         objection.get());
             }
@@ -149,7 +149,7 @@ public final class StaleDirectoryCheck {
         }
         LOG.error(
                 "Member {} reports that this node's data directory is an old copy: {}. This node will"
-                        + " not vote, and will rejoin without this data: it restarts and copies the current"
+                        + " not vote or use this data. It restarts and copies the current"
                         + " data from the others automatically",
                 reporter,
                 reason);

@@ -47,7 +47,7 @@ final class RatisErrors {
     }
 
     static StartupException sourceOfNewerVersion(String reason) {
-        return new StartupException(reason, "Run the recovery with that version.");
+        return new StartupException(reason, "Run the recovery with the version that wrote the data, or a newer one.");
     }
 
     // --- Administration ---

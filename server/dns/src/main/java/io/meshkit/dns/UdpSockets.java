@@ -81,7 +81,10 @@ final class UdpSockets {
                         .forEach(ChannelFuture::awaitUninterruptibly);
             } catch (SocketException e) {
                 LOG.warn(
-                        "Failed to list the addresses of this machine; DNS responses may come from another address", e);
+                        "Failed to list the addresses of this machine; DNS responses may come from an address other"
+                                + " than the one that was queried, and clients ignore such responses. If DNS queries"
+                                + " time out, restart this process",
+                        e);
             }
         }
         return bindResult;

@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.FileProblem;
 import io.meshkit.v1.ErrorDetail;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class AccessErrors {
         return new RefusedException(
                 "the registry has not issued this certificate to " + spiffeId,
                 "Get a new certificate with a join token."
-                        + " Either a disaster recovery lost the record of this one,"
+                        + " Either a disaster recovery lost the record of the presented certificate,"
                         + " or it was signed outside the registry with the workload CA's key.");
     }
 
@@ -96,7 +97,8 @@ final class AccessErrors {
     // Access file
 
     static ConfigException accessFileUnreadable(Path file, IOException cause) {
-        return new ConfigException(List.of("access.file: " + file + " cannot be read: " + cause.getMessage()));
+        return new ConfigException(
+                List.of("access.file: " + file + " cannot be read: " + FileProblem.describe(cause)));
     }
 
     private static ErrorDetail unauthenticated(String message, String hint) {

@@ -60,7 +60,7 @@ final class AdmissionErrors {
                         ErrorCode.DEADLINE_EXCEEDED,
                         "the response was dropped, because "
                                 + overloaded.detail().getMessage(),
-                        "Retry with the same request id to get the outcome.")
+                        "The mutation may have been applied. Retry with the same request id to get the outcome.")
                 .setRetryDelay(overloaded.detail().getRetryDelay())
                 .build());
     }

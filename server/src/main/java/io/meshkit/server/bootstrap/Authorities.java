@@ -10,6 +10,7 @@ import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
@@ -204,7 +205,7 @@ public final class Authorities {
                     fetchIssuingKey(kind, reports);
                 }
             } catch (IOException | RegistryException e) {
-                failures.add("the " + kind.displayName + " cannot be updated: " + e.getMessage());
+                failures.add("the " + kind.displayName + " cannot be updated: " + FileProblem.describe(e));
             }
         }
         try {

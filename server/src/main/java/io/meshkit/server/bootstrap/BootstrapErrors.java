@@ -6,6 +6,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.config.FileProblem;
 import io.meshkit.v1.MemberAuthorities;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -217,7 +218,8 @@ final class BootstrapErrors {
                         + lostKeys.stream().map(kind -> kind.displayName).collect(Collectors.joining(" or the "))
                         + (isSharingEnabled ? "" : "; members share keys once the upgrade is finalized")
                         + ". See omnirelay quorum ca status, or repeat with --force",
-                "Give another member the key. If the key is lost, use --force, then replace the CA:"
+                "Start another member that has the key, or give the key to a running one."
+                        + " If the key is lost, use --force, then replace the CA:"
                         + " omnirelay quorum ca rotate");
     }
 
@@ -246,7 +248,7 @@ final class BootstrapErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 node + " cannot store the key of the " + kind.displayName
-                        + ": its configured key file was deleted, which keeps that key off the node",
+                        + ": its configured key file was deleted, so it accepts no copy of the key",
                 "Restore the file or remove its setting if the node should hold the key. " + CA_STATUS_HINT);
     }
 
@@ -260,7 +262,7 @@ final class BootstrapErrors {
     static RegistryException keyNotStored(String node, CaKind kind, Exception cause) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                node + " cannot store the key of the " + kind.displayName + ": " + cause.getMessage(),
+                node + " cannot store the key of the " + kind.displayName + ": " + FileProblem.describe(cause),
                 "Give the node write access to the directory of tls.raft.key,"
                         + " or set bootstrap.share-issuing-keys to false.",
                 cause);
@@ -339,7 +341,7 @@ final class BootstrapErrors {
     static RegistryException caFilesNotUpdated(String node, IOException cause) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                node + " cannot update its CA files: " + cause.getMessage(),
+                node + " cannot update its CA files: " + FileProblem.describe(cause),
                 "Make sure that the node can replace them, then repeat the command.",
                 cause);
     }

@@ -3,6 +3,7 @@ package io.meshkit.server.bootstrap;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.internal.v1.IssuingKey;
+import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.MemberAuthorities;
@@ -92,7 +93,7 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
                 }
             }
         } catch (IOException | CertificateException e) {
-            report.addProblems("a TLS file cannot be read: " + e.getMessage());
+            report.addProblems("a TLS file cannot be read: " + FileProblem.describe(e));
         }
         for (WatchedTls.Status status : reloadFirst ? tls.reload() : tls.status()) {
             if (status.problem() != null) {

@@ -11,6 +11,7 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
@@ -123,7 +124,7 @@ final class MemberCertificateRenewer {
             lastWarning = "";
             return intervalMs;
         } catch (RegistryException | IOException | GeneralSecurityException e) {
-            warnOnce(String.valueOf(e.getMessage()));
+            warnOnce(FileProblem.describe(e));
             return Math.max(intervalMs, retryDelayMs());
         } catch (RuntimeException e) {
             if (!closed) {

@@ -1,6 +1,7 @@
 package io.meshkit.server.bootstrap;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
@@ -55,7 +56,7 @@ public final class ProvisionalCertificate {
             LOG.warn(
                     "Failed to replace this member's unusable certificates, so it may be unable to"
                             + " rejoin: {}. Fix the cause and restart the node",
-                    e.getMessage());
+                    FileProblem.describe(e));
         }
     }
 

@@ -16,7 +16,7 @@ final class ConfigErrors {
     }
 
     static ConfigException fileUnreadable(Path file, IOException cause) {
-        return new ConfigException(List.of(file + ": cannot be read: " + cause.getMessage()));
+        return new ConfigException(List.of(file + ": cannot be read: " + FileProblem.describe(cause)));
     }
 
     static String malformedOverride(String flag) {
