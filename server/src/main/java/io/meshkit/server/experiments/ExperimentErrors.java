@@ -24,7 +24,7 @@ final class ExperimentErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "cannot start an experiment now: " + problem,
                 "Make sure that all members have chaos.enabled set, are ready,"
-                        + " and pass their probes that are tagged steady.");
+                        + " and have no failing health probe with the tag 'steady'.");
     }
 
     static RegistryException targetNotLeader(String leader) {

@@ -102,7 +102,8 @@ final class InternodeErrors {
     static RegistryException leaderLacksConfigReports(NodeId leader) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the leader, " + leader + ", runs a version that does not keep config reports",
+                "the leader, " + leader + ", runs a version that does not track which config versions"
+                        + " applications have applied",
                 "Upgrade all members.");
     }
 

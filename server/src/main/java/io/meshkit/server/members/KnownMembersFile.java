@@ -2,6 +2,7 @@ package io.meshkit.server.members;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
+import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.v1.QuorumMember;
@@ -50,7 +51,7 @@ final class KnownMembersFile {
             LOG.warn(
                     "Ignoring the saved member list {}, which cannot be read: {}. This node looks for the"
                             + " quorum through the members in its configuration instead, so keep those up to date",
-                    file, e.getMessage());
+                    file, FileProblem.describe(e));
             return List.of();
         }
     }

@@ -92,7 +92,8 @@ final class MemberErrors {
         return RegistryException.of(
                 ErrorCode.ALREADY_EXISTS,
                 id + " is already a member, and is being repaired",
-                "Start the node, and it rejoins automatically. Its log shows what it is waiting for.");
+                "Do not add it again: it rejoins automatically once it is running."
+                        + " Its log shows what it is waiting for.");
     }
 
     static RegistryException idUsedBefore(NodeId id) {
@@ -126,8 +127,8 @@ final class MemberErrors {
     static RegistryException noMajorityWithout(NodeId node, List<NodeId> unavailable, List<NodeId> remaining) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "without " + node + " the quorum would have no majority: " + unavailable + " of " + remaining
-                        + " do not answer or are being repaired",
+                "cannot remove " + node + ", because the quorum would have no majority: of the remaining members "
+                        + remaining + ", " + unavailable + " do not answer or are being repaired",
                 "Start the unavailable members, or remove them first, one at a time.");
     }
 
@@ -177,7 +178,7 @@ final class MemberErrors {
     static RegistryException staleLeader(NodeId self, NodeId rejoining) {
         return RegistryException.of(
                 ErrorCode.NO_LEADER,
-                self + " is no longer the leader: it has not seen the latest membership change for " + rejoining,
+                rejoining + " cannot rejoin through " + self + ", which is no longer the leader",
                 "Retry on the current leader.");
     }
 

@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
+import io.meshkit.server.config.FileProblem;
 
 /** Creates the errors of the in-memory registry. */
 final class MemoryErrors {
@@ -11,9 +12,7 @@ final class MemoryErrors {
 
     static StartupException startFailed(Exception cause) {
         return new StartupException(
-                String.valueOf(cause.getMessage()),
-                "Check the registry's settings, and that its ports are free.",
-                cause);
+                FileProblem.describe(cause), "Check the registry's settings, and that its ports are free.", cause);
     }
 
     static StartupException notReady() {
@@ -30,6 +29,6 @@ final class MemoryErrors {
         return RegistryException.of(
                 ErrorCode.NO_LEADER,
                 member + " cannot be reached, because an in-memory registry has only one node",
-                "Use a real quorum for operations that involve other members.");
+                "Use a quorum of several nodes for this operation. To start one locally, run: omnirelay quorum up");
     }
 }

@@ -13,7 +13,9 @@ final class NodeProbeErrors {
 
     static ConfigException invalidFile(ServerConfig.Probes config, Exception cause) {
         return new ConfigException(List.of("probes.file " + config.file() + ": "
-                + (cause instanceof IOException ? "cannot be read" : cause.getMessage())));
+                + (cause instanceof IOException
+                        ? "cannot be read; check that it exists and that the node's user may read it"
+                        : cause.getMessage())));
     }
 
     static RegistryException shuttingDown() {

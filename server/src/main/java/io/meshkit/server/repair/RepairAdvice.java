@@ -62,8 +62,8 @@ public record RepairAdvice(ReplicaConfig config, LongSupplier storeFreeBytesMin)
         } catch (IOException e) {
             LOG.warn(
                     "Failed to check whether the Raft log is complete; assuming that this node's"
-                            + " corrupted store cannot be rebuilt from it. Check the disk; without another member's"
-                            + " data, a backup is needed",
+                            + " corrupted store cannot be rebuilt from it. Check the disk. If no other member has the"
+                            + " data, restore a backup",
                     e);
         }
         return FROM_BACKUP;

@@ -37,14 +37,15 @@ final class ReplicationErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "expected quorum " + region.getQuorumId() + " at the address of region " + region.getName()
                         + ", but found quorum " + actualId,
-                "Add the region again with the correct node addresses.");
+                "To correct the region's node addresses, repeat omnirelay mesh replication add in the primary region.");
     }
 
     static RegistryException notInReplication(Region region) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "region " + region.getName() + " reports that it is not part of this replication",
-                "Add the region again, or remove it.");
+                "region " + region.getName() + " reports that it is not set up to replicate with this region",
+                "In the primary region, add it again with omnirelay mesh replication add,"
+                        + " or remove it with omnirelay mesh replication remove.");
     }
 
     // Copying records
@@ -67,7 +68,7 @@ final class ReplicationErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "cannot replicate: the source region is at feature level " + source.getFeatureLevel()
                         + ", but this region is at level " + local.getFeatureLevel(),
-                "Upgrade this region's members, then run: omnirelay quorum upgrade finalize");
+                "Upgrade this region's members, then run in this region: omnirelay quorum upgrade finalize");
     }
 
     static RegistryException sourceIsBehind(RegionState local, RegionState source) {
@@ -76,7 +77,8 @@ final class ReplicationErrors {
                 "cannot replicate: the source region has fewer changes than this region (sequence number "
                         + source.getPosition().getSequence() + " there, "
                         + local.getPosition().getSequence() + " here)",
-                "If the source has lost data, fence it, and promote this region with --force.");
+                "If the source has lost data, block its writes by running omnirelay mesh replication fence there."
+                        + " Then fail over to this region: see \"Emergency failover\" in docs/operations/regions.md");
     }
 
     // Requests
@@ -84,8 +86,9 @@ final class ReplicationErrors {
     static RegistryException credentialsNotShared() {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "this region does not share credentials",
-                "If sharing was just turned on, wait until that change has been replicated.");
+                "this region does not share its tokens and certificates with other regions",
+                "If you have just run omnirelay mesh replication share-credentials,"
+                        + " wait until that change has been replicated.");
     }
 
     static RegistryException notRegionNode() {
@@ -105,7 +108,7 @@ final class ReplicationErrors {
     static RegistryException regionNotFound(String region) {
         return RegistryException.of(
                 ErrorCode.NOT_FOUND,
-                region + " is not one of the other replicated regions",
+                "this region does not replicate with a region named " + region,
                 "To list the regions, run: omnirelay mesh replication status");
     }
 }

@@ -132,7 +132,8 @@ public final class HashCheck implements AutoCloseable {
         }
         if (comparison.result == Result.OUTVOTED && closed.getCount() > 0) {
             fatalHandler.corrupted(new CorruptionException(
-                    self.storeDirectory, "its records differ from those of a majority: " + comparison.hashes));
+                    self.storeDirectory,
+                    "its records differ from those of a majority of the members: " + comparison.hashes));
         } else if (comparison.result == Result.DISPUTED) {
             LOG.warn(
                     "The members' data hashes differ: {}. This node keeps its data,"

@@ -19,7 +19,7 @@ final class ScrubErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "this node keeps its data in memory, so it has no files to scrub",
-                "Run the scrub on a member of a real quorum.");
+                "Run the scrub on a node that stores its data on disk.");
     }
 
     static RegistryException notFound(NodeId self, long id) {

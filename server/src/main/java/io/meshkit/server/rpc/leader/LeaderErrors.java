@@ -29,7 +29,8 @@ final class LeaderErrors {
                         ErrorCode.OVERLOADED,
                         principal + " has exceeded its hourly limit of " + bytesMax
                                 + " bytes for responses that are stored to deduplicate retries",
-                        "Stop repeating mutations that change nothing. To store the responses more compactly,"
+                        "Retry in the next hour, and avoid mutations that change nothing but return large responses."
+                                + " To store responses more compactly, upgrade all members, then"
                                 + " run: omnirelay quorum upgrade finalize")
                 .setRetryDelay(RegistryException.millis(retryMs))
                 .build();
