@@ -77,6 +77,7 @@ public final class KeyReader {
 
     private StorageException malformedKeyError() {
         return new StorageException(
-                "malformed key at byte " + position + ": " + HexFormat.of().formatHex(key));
+                "the store has a malformed key (invalid at byte " + position + "): "
+                        + HexFormat.of().formatHex(key));
     }
 }

@@ -54,7 +54,8 @@ class PolicyValidationTest {
         assertThat(validate(file, Map.of())).isEqualTo(1);
         assertThat(out())
                 .contains(
-                        "  error way-forbidden: it names http2+protobuf, which category control-plane does not allow\n")
+                        "  error way-forbidden: the policy lists http2+protobuf for this endpoint,"
+                                + " but its category control-plane does not allow that\n")
                 .contains("\nINVALID: ");
     }
 

@@ -72,7 +72,8 @@ record Manifest(long number, long bytes) {
         if (currentManifest.number < flushedManifest.number
                 || (Files.notExists(currentManifest.file(directory))
                         && !manifestNames(directory).isEmpty())) {
-            throw new CorruptionException(pointer, content.strip() + " is not the newest manifest");
+            throw new CorruptionException(
+                    pointer, "it points to " + content.strip() + ", which is missing or is not the newest manifest");
         }
         return flushedManifest.number == currentManifest.number ? flushedManifest : currentManifest;
     }

@@ -41,7 +41,7 @@ final class Natives {
                 DurableFiles.deleteTree(directory);
             }
         } catch (IOException e) {
-            throw new StorageException("cannot unpack RocksDB's native library into " + parent, e);
+            throw new StorageException("cannot unpack RocksDB's native library into " + parent + ": " + e, e);
         }
     }
 

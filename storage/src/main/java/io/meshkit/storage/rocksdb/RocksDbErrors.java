@@ -41,7 +41,7 @@ final class RocksDbErrors {
         String detail = String.valueOf(e.getMessage());
         Status status = e.getStatus();
         if (isLocked(detail)) {
-            return "another process, or another store in this one, has it open (" + detail + ")";
+            return "it is already open in another process or in this one (" + detail + ")";
         }
         if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
             return "the disk is full (" + detail + ")";

@@ -71,7 +71,8 @@ final class PolicyErrors {
         return error(
                 "widens-default",
                 category.name(),
-                "a category can only be restricted, and its defaults do not allow " + String.join(", ", disallowed),
+                "the policy can only restrict this category of endpoints, and its defaults do not allow "
+                        + String.join(", ", disallowed),
                 category.exceptions()
                         ? "Remove these values, and add an exception with an approver and an expiry time instead."
                         : "Remove these values.");
@@ -164,8 +165,8 @@ final class PolicyErrors {
         return error(
                 "way-forbidden",
                 endpoint.name(),
-                "the policy lists " + join(ways) + " for this endpoint, which category " + endpoint.category()
-                        + " does not allow",
+                "the policy lists " + join(ways) + " for this endpoint, but its category " + endpoint.category()
+                        + " does not allow that",
                 "Remove these values, or add an exception with an approver and an expiry time.");
     }
 
@@ -174,7 +175,7 @@ final class PolicyErrors {
                 Severity.WARNING,
                 "not-served",
                 endpoint.name(),
-                "the policy lists " + join(ways) + " for this endpoint, which this node does not serve",
+                "the policy lists " + join(ways) + ", but this node does not serve the endpoint that way",
                 "These values have no effect on this node. Remove them, or enable the transport.");
     }
 

@@ -43,8 +43,9 @@ final class SessionErrors {
     }
 
     // Clients recognize "exceeds maximum size". Otherwise they would assume overload, and that nothing was applied.
-static Status responseTooLarge(int bytes, int bytesMax) {
-return Status.RESOURCE_EXHAUSTED.withDescription("the response of " + bytes + " bytes exceeds maximum size " + bytesMax + " of the client, which includes framing");
+    static Status responseTooLarge(int bytes, int bytesMax) {
+        return Status.RESOURCE_EXHAUSTED.withDescription("the response of " + bytes + " bytes exceeds maximum size "
+                + bytesMax + " (the client's limit, which also counts protocol overhead)");
     }
 
     static RegistryException tooManyCalls(int callsMax) {

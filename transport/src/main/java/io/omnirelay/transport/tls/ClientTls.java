@@ -31,7 +31,7 @@ public final class ClientTls<T> implements Supplier<T> {
             this.material = source.current();
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "the client's TLS certificate, key or CA cannot be read: " + e.getMessage(), e);
+                    "the client's TLS certificate, key or CA cannot be read: " + TlsErrors.describe(e), e);
         }
         this.context = contextFactory.apply(material);
     }
@@ -48,7 +48,7 @@ public final class ClientTls<T> implements Supplier<T> {
             }
             lastLoggedProblem = "";
         } catch (IOException | IllegalArgumentException e) {
-            String message = String.valueOf(e.getMessage());
+            String message = TlsErrors.describe(e);
             if (!message.equals(lastLoggedProblem)) {
                 lastLoggedProblem = message;
                 LOG.warn("Failed to reload the client's TLS certificates; the previous ones stay in use: {}", message);

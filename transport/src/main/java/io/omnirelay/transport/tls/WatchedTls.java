@@ -142,7 +142,7 @@ public final class WatchedTls {
             return files.read();
         } catch (IOException | IllegalArgumentException e) {
             lastRead = null;
-            recordFailure("a file cannot be read: " + e.getMessage());
+            recordFailure("a file cannot be read: " + TlsErrors.describe(e));
             return null;
         }
     }

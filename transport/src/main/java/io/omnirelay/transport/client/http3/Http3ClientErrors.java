@@ -47,7 +47,7 @@ final class Http3ClientErrors {
     }
 
     static Status startedAfterDeadline() {
-        return Status.DEADLINE_EXCEEDED.withDescription("the call started after its deadline");
+        return Status.DEADLINE_EXCEEDED.withDescription("the call was not sent, because its deadline had passed");
     }
 
     static Status deadlineExceeded(long timeoutMs) {
@@ -95,7 +95,8 @@ final class Http3ClientErrors {
     }
 
     static Status missingTrailers() {
-        return Status.UNKNOWN.withDescription("the response ended without gRPC trailers");
+        return Status.UNKNOWN.withDescription(
+                "the response ended without a gRPC status, so the call's outcome is unknown");
     }
 
     static Status truncatedResponse() {

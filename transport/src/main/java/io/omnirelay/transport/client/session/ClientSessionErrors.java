@@ -18,7 +18,8 @@ final class ClientSessionErrors {
 
     static Status sessionEnded(Status status) {
         return Status.UNAVAILABLE
-                .withDescription("the session ended before the response arrived: " + status.getCode()
+                .withDescription("the call's outcome is unknown, because the stream to the node ended before the"
+                        + " response arrived: " + status.getCode()
                         + (status.getDescription() == null ? "" : " " + status.getDescription()))
                 .withCause(status.getCause());
     }
@@ -28,7 +29,7 @@ final class ClientSessionErrors {
     }
 
     static Status startedAfterDeadline() {
-        return Status.DEADLINE_EXCEEDED.withDescription("the call started after its deadline");
+        return Status.DEADLINE_EXCEEDED.withDescription("the call was not sent, because its deadline had passed");
     }
 
     static Status missingMessage() {
@@ -44,6 +45,6 @@ final class ClientSessionErrors {
     // Errors.codeOf recognizes an oversized message by grpc-java's phrase "exceeds maximum size".
     static Status responseTooLarge(int bytes, int bytesMax) {
         return Status.RESOURCE_EXHAUSTED.withDescription(
-                "the response of " + bytes + " bytes exceeds maximum size " + bytesMax);
+                "the response of " + bytes + " bytes exceeds maximum size " + bytesMax + " (the client's limit)");
     }
 }

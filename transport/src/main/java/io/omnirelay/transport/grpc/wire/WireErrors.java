@@ -8,11 +8,13 @@ final class WireErrors {
     private WireErrors() {}
 
     static Status missingStatus() {
-        return Status.UNKNOWN.withDescription("the response has no grpc-status trailer");
+        return Status.UNKNOWN.withDescription(
+                "the response ended without a grpc-status, so the call's outcome is unknown");
     }
 
     static Status malformedStatus(CharSequence value) {
-        return Status.UNKNOWN.withDescription("the response's grpc-status is not a number: " + value);
+        return Status.UNKNOWN.withDescription(
+                "the call's outcome is unknown, because the response's grpc-status is not a number: " + value);
     }
 
     static StatusRuntimeException missingEncoding() {

@@ -88,7 +88,7 @@ public final class YamlErrors {
                     + "; put it in quotes";
         }
         if (problem.contains("flow") && text.startsWith("${", offset - 1)) {
-            return "a placeholder in brackets or braces must be in quotes";
+            return "a placeholder in brackets or braces must be in quotes, as in [\"${name}\"]";
         }
         return problem.contains("mapping values are not allowed")
                 ? "a key is not allowed here; check the indentation, or put a value that contains \": \" in quotes"
