@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestConfigs;
@@ -109,6 +110,15 @@ class LinksTest {
 
     @Test
     void pipelinedAppends_areAppliedOnce_whereverTheLinksBreak() throws Exception {
+        // The test holds back the followers' replies, and the leader must not step down meanwhile.
+        RaftTimeouts usual = quorum.timeouts;
+        quorum.timeouts = new RaftTimeouts(
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(10),
+                usual.firstElectionMin(),
+                usual.firstElectionMax(),
+                usual.request(),
+                usual.readRound());
         quorum.entriesInFlightMax = PIPELINED;
         RatisReplica leader = startLinked();
         for (int framesAccepted : List.of(Integer.MAX_VALUE, PIPELINED, 2 * PIPELINED)) {
