@@ -63,7 +63,8 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
         if (shard.isEmpty() && !noShardsLogged.getAndSet(true)) {
             LOG.warn(
                     "Cannot route any key: {}. Check the namespace, or create its shards with omnirelay mesh"
-                            + " shards create.", ClientErrors.noShards(namespace).getMessage());
+                            + " shards create.",
+                    ClientErrors.noShards(namespace).getMessage());
         }
         return shard.filter(Shard::hasHolder).map(this::route);
     }

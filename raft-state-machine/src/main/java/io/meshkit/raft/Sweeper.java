@@ -79,9 +79,11 @@ public final class Sweeper implements AutoCloseable {
                 try {
                     sweep.accept(nanoTime.getAsLong());
                 } catch (RuntimeException e) {
-                    LOG.error("A periodic Raft task failed; it will run again at the next interval."
-                            + " Timeouts and snapshots may be late meanwhile. If this repeats, restart the"
-                            + " node and report a bug", e);
+                    LOG.error(
+                            "A periodic Raft task failed; it will run again at the next interval."
+                                    + " Timeouts and snapshots may be late meanwhile. If this repeats, restart the"
+                                    + " node and report a bug",
+                            e);
                 }
             }
         }

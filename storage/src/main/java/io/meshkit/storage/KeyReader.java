@@ -76,8 +76,7 @@ public final class KeyReader {
     }
 
     private StorageException malformedKeyError() {
-        return new StorageException(
-                "the store has a malformed key (invalid at byte " + position + "): "
-                        + HexFormat.of().formatHex(key));
+        return new StorageException("the store has a malformed key (invalid at byte " + position + "): "
+                + HexFormat.of().formatHex(key));
     }
 }

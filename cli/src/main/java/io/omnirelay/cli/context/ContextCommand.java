@@ -159,8 +159,7 @@ public final class ContextCommand {
             @Option(
                             names = "--server",
                             paramLabel = "HOST:PORT",
-                            description =
-                                    "Query this member, at its HTTPS port, if the file lists no current member.")
+                            description = "Query this member, at its HTTPS port, if the file lists no current member.")
                     @Nullable
                     String server)
             throws IOException {

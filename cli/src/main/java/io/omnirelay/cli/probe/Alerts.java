@@ -63,8 +63,8 @@ final class Alerts {
                                 ProbeResults.newBuilder().addAllResults(results).build()));
                 markSent(batch.getKey(), results);
             } catch (IOException e) {
-                log.accept("Failed to notify " + batch.getKey() + ", so its probe alerts are delayed; will"
-                        + " retry: " + e);
+                log.accept("Failed to notify " + batch.getKey() + ", so its probe alerts are delayed; will" + " retry: "
+                        + e);
             }
         }
     }

@@ -116,18 +116,18 @@ final class ProbeAgent {
                 throw ProbeErrors.directoryInUse(files.directory());
             }
             log(scheduler.latest().size() + " probes running; results and reports: " + files.directory());
-            Thread.startVirtualThread(() -> repeat(
-                    "Failed to send alerts, so they are delayed; will retry",
-                    ALERT_INTERVAL_MS, alerts::send));
             Thread.startVirtualThread(() ->
-                    repeat(
+                    repeat("Failed to send alerts, so they are delayed; will retry", ALERT_INTERVAL_MS, alerts::send));
+            Thread.startVirtualThread(() -> repeat(
                     "Failed to write reports or delete old results; probes keep running; will retry",
-                    REPORT_INTERVAL_MS, () -> files.reportAndPrune(Instant.now())));
+                    REPORT_INTERVAL_MS,
+                    () -> files.reportAndPrune(Instant.now())));
             Thread.startVirtualThread(() -> repeat(
                     "Failed to reload the probe file, so the probes are unchanged", POLL_INTERVAL_MS, this::reload));
             repeat(
                     "Failed to collect results, so reports and alerts may miss some; probes keep running",
-                    POLL_INTERVAL_MS, () -> processResults(files));
+                    POLL_INTERVAL_MS,
+                    () -> processResults(files));
             processResults(files);
         }
     }

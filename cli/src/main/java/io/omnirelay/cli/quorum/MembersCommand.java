@@ -93,8 +93,7 @@ final class MembersCommand {
     }
 
     @Command(
-            description =
-                    "Adds a node that was started with node.initial-state: join, and waits until it is a voter.",
+            description = "Adds a node that was started with node.initial-state: join, and waits until it is a voter.",
             footer = {"", "It first catches up without a vote. Its id must not be that of a current or former member."})
     int add(
             @Parameters(paramLabel = "NODE", description = "The new node's id.") String node,

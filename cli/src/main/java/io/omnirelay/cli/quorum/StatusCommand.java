@@ -27,8 +27,7 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "status",
-        description =
-                "Shows the status that each member reports, including members that client.yaml does not list.",
+        description = "Shows the status that each member reports, including members that client.yaml does not list.",
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
             "0:The quorum serves, even if some members do not.",

@@ -47,7 +47,8 @@ final class BackupErrors {
 
     static RegistryException unreadable(String name, IOException cause) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "cannot read " + name + ": " + FileErrors.reason(cause),
+                ErrorCode.INVALID_REQUEST,
+                "cannot read " + name + ": " + FileErrors.reason(cause),
                 "Check the backup's path and permissions.",
                 cause);
     }

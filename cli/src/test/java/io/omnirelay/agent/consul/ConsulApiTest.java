@@ -421,7 +421,7 @@ class ConsulApiTest {
             400 | duration      | GET | catalog/services?wait=3          | ""
             405 | PUT           | GET | agent/service/deregister/a       | ""
             404 | Unknown check | PUT | agent/check/pass/nobody          | ""
-            403 | refuses       | PUT | agent/service/register           | {'Name':'other-team'}
+            403 | rejected      | PUT | agent/service/register           | {'Name':'other-team'}
             400 | Script        | PUT | agent/service/register           | {'Name':'g','Check':{'Args':['true']}}
             400 | Interval      | PUT | agent/service/register           | {'Name':'g','Check':{'TCP':'localhost:1'}}
             400 | Kind          | PUT | agent/service/register           | {'Name':'g','Kind':'connect-proxy'}

@@ -395,7 +395,7 @@ class BackupTest {
             Path cut = Files.write(directory.resolve("cut"), lines.subList(0, kept));
             Cli.Result refused = second.cli(directory).run("mesh", "import", cut.toString());
             assertThat(refused.exitCode()).isEqualTo(2);
-            assertThat(refused.err()).contains("cut off");
+            assertThat(refused.err()).contains("is truncated");
         }
         assertThat(second.server().calls()).isEmpty();
     }

@@ -36,7 +36,7 @@ class WeekOfProbesTest {
             new Trouble("http3", 1_430, 1_500, "<b>down</b>"),
             new Trouble("reads", 1_450, 1_460, "<b>down</b>"),
             new Trouble("", 4_000, 4_180, "no results: the agent did not run"),
-            new Trouble("propagation", 7_000, 7_030, "took 3000 ms, more than 1000"),
+            new Trouble("propagation", 7_000, 7_030, "took 3000 ms, more than 1000 ms (latencyMax)"),
             new Trouble("http3", 9_990, 10_020, "<b>down</b>"));
 
     private final Random random = new Random(30);

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.surface;
 
+import io.omnirelay.agent.supervise.EventLog;
 import io.omnirelay.cli.Main;
 import io.omnirelay.cli.output.Streams;
 import java.lang.reflect.AccessibleObject;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,7 +49,9 @@ final class CommandSurface {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("a program has moved; read its commands where they are now", e);
         }
-        ClassFiles.texts(Main.class).stream()
+        // One class from each of the modules of the command line.
+        Stream.of(Main.class, EventLog.class, Streams.class)
+                .flatMap(type -> ClassFiles.texts(type).stream())
                 .filter(text -> text.matches("OMNIRELAY_[A-Z_]*[A-Z]"))
                 .forEach(surface.lines::add);
         return surface.lines;

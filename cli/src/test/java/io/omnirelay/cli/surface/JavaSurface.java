@@ -47,7 +47,7 @@ final class JavaSurface {
         return !type.getPackageName().startsWith("io.meshkit.client.internal.")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal.tls")
-&& !type.getPackageName().equals("io.omnirelay.transport.internal.connections")
+                && !type.getPackageName().equals("io.omnirelay.transport.internal.connections")
                 && !type.getPackageName().startsWith("io.omnirelay.internal.")
                 && !type.isSynthetic()
                 && !type.isAnonymousClass()

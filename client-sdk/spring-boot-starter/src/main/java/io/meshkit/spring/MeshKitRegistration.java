@@ -183,7 +183,8 @@ public final class MeshKitRegistration implements SmartLifecycle {
             if (running && !reportFailing) {
                 LOG.warn(
                         "Failed to report why this application is out of service, so the registry may show an"
-                                + " outdated reason; will retry: {}", e.toString());
+                                + " outdated reason; will retry: {}",
+                        e.toString());
             }
             reportFailing = running;
         } finally {

@@ -110,9 +110,10 @@ final class SettingErrors {
     static MeshKitSettingException registryUnreachable(ConfigImport resource, String problem, RegistryException cause) {
         Path directory = resource.settings.cacheDirectory();
         return new MeshKitSettingException(
-                problem + (directory == null
-                        ? ""
-                        : ". The cache in " + directory + " does not hold all documents of this import"),
+                problem
+                        + (directory == null
+                                ? ""
+                                : ". The cache in " + directory + " does not hold all documents of this import"),
                 "Check the quorum with omnirelay quorum status."
                         + " To start during later outages, "
                         + (directory == null

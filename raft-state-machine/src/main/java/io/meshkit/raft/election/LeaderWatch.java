@@ -252,8 +252,10 @@ public final class LeaderWatch {
                         + " disk or network has a problem");
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("Failed to start an early election; waiting for the election timeout. Replacing the"
-                    + " unresponsive leader takes slightly longer; no action is needed", e);
+            LOG.warn(
+                    "Failed to start an early election; waiting for the election timeout. Replacing the"
+                            + " unresponsive leader takes slightly longer; no action is needed",
+                    e);
         }
     }
 

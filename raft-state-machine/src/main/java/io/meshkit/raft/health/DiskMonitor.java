@@ -151,9 +151,11 @@ public final class DiskMonitor implements AutoCloseable {
                     exchangeReportsAndNotify(localMember);
                 }
             } catch (RuntimeException e) {
-                LOG.error("Failed to check the disk's health; will retry. Until a check succeeds, this node"
-                        + " does not give up the leadership when its disk is slow. If this repeats, report"
-                        + " a bug", e);
+                LOG.error(
+                        "Failed to check the disk's health; will retry. Until a check succeeds, this node"
+                                + " does not give up the leadership when its disk is slow. If this repeats, report"
+                                + " a bug",
+                        e);
             }
         }
     }
@@ -212,8 +214,10 @@ public final class DiskMonitor implements AutoCloseable {
             }
             case HandoverPolicy.Resign(String reason) -> {
                 localMember.resign(term);
-                LOG.warn("Giving up the leadership, because {}. The other members will elect a leader."
-                        + " Check this node's disk and network", reason);
+                LOG.warn(
+                        "Giving up the leadership, because {}. The other members will elect a leader."
+                                + " Check this node's disk and network",
+                        reason);
             }
         }
     }

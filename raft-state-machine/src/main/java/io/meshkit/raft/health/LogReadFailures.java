@@ -38,8 +38,10 @@ public final class LogReadFailures {
         } catch (CorruptionException e) {
             fatalHandler.corrupted(e);
         } catch (IOException e) {
-            LOG.warn("Failed to check the Raft log for corruption after a read error. Check this disk:"
-                    + " followers cannot catch up from this node while its log is unreadable", e);
+            LOG.warn(
+                    "Failed to check the Raft log for corruption after a read error. Check this disk:"
+                            + " followers cannot catch up from this node while its log is unreadable",
+                    e);
         } finally {
             verifying.set(false);
         }

@@ -151,8 +151,11 @@ public final class HighWaterMark implements AutoCloseable {
                 isFailing = false;
             } catch (UncheckedIOException e) {
                 if (!isFailing) {
-                    LOG.warn("Failed to sync {}; will retry every second. Check this disk. The file holds"
-                            + " no records; it only helps to detect lost Raft log entries at the next start", path, e);
+                    LOG.warn(
+                            "Failed to sync {}; will retry every second. Check this disk. The file holds"
+                                    + " no records; it only helps to detect lost Raft log entries at the next start",
+                            path,
+                            e);
                 }
                 isFailing = true;
             }

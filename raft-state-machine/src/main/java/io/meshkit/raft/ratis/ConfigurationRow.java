@@ -103,8 +103,11 @@ final class ConfigurationRow {
             return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
                     .filter(LogEntryProto::hasConfigurationEntry);
         } catch (InvalidProtocolBufferException e) {
-            LOG.warn("Failed to parse the Raft configuration file {}; ignoring it. The node restores the"
-                    + " membership from its store at startup. Check this disk", file, e);
+            LOG.warn(
+                    "Failed to parse the Raft configuration file {}; ignoring it. The node restores the"
+                            + " membership from its store at startup. Check this disk",
+                    file,
+                    e);
             return Optional.empty();
         }
     }

@@ -90,8 +90,10 @@ final class InstallFinisher {
                             NotificationProto.newBuilder().setFirstAvailableTermIndex(leaderFirstEntry.toProto()))
                     .build());
         } catch (IOException | RuntimeException e) {
-            LOG.warn("Failed to finish installing the downloaded snapshot; will retry. This node cannot"
-                    + " catch up with the leader until then. If this repeats, restart it", e);
+            LOG.warn(
+                    "Failed to finish installing the downloaded snapshot; will retry. This node cannot"
+                            + " catch up with the leader until then. If this repeats, restart it",
+                    e);
         }
     }
 }

@@ -1,5 +1,4 @@
 package io.meshkit.raft.ratis;
-import java.util.List;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -9,6 +8,7 @@ import io.meshkit.raft.ReplicaErrors;
 import io.meshkit.raft.StartupException;
 import io.meshkit.v1.ErrorDetail;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The errors of starting a Raft member, and of administrative operations on it. */
 final class RatisErrors {

@@ -494,8 +494,11 @@ final class ReplicaStateMachine extends BaseStateMachine {
         try {
             DurableFiles.deleteTree(directory);
         } catch (IOException e) {
-            LOG.warn("Could not delete the replaced store {}; will retry at the next start. It is no longer"
-                    + " used, and only takes up disk space", directory, e);
+            LOG.warn(
+                    "Could not delete the replaced store {}; will retry at the next start. It is no longer"
+                            + " used, and only takes up disk space",
+                    directory,
+                    e);
         }
     }
 

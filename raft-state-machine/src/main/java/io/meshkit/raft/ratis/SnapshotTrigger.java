@@ -89,8 +89,10 @@ final class SnapshotTrigger {
                 .thenCompose(flushed -> createSnapshot.get())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        LOG.warn("Failed to take a scheduled snapshot; the Raft log grows until one succeeds."
-                                + " If this repeats, check the disk and its free space", failure);
+                        LOG.warn(
+                                "Failed to take a scheduled snapshot; the Raft log grows until one succeeds."
+                                        + " If this repeats, check the disk and its free space",
+                                failure);
                     }
                 });
     }

@@ -97,8 +97,7 @@ final class AccessErrors {
     // Access file
 
     static ConfigException accessFileUnreadable(Path file, IOException cause) {
-        return new ConfigException(
-                List.of("access.file: " + file + " cannot be read: " + FileProblem.describe(cause)));
+        return new ConfigException(List.of("access.file: " + file + " cannot be read: " + FileProblem.describe(cause)));
     }
 
     private static ErrorDetail unauthenticated(String message, String hint) {

@@ -126,7 +126,8 @@ public final class DenialRecorder implements AutoCloseable {
         LOG.warn(
                 "Failed to record {} denied attempts in the audit history: {}. The calls were denied, but"
                         + " the history will not show them",
-                attemptCount, reason);
+                attemptCount,
+                reason);
     }
 
     @Override

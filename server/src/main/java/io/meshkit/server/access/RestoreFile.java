@@ -72,17 +72,20 @@ public final class RestoreFile {
             LOG.error(
                     "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
                             + " restored; fix the problem and create the file again",
-                    file, problem);
+                    file,
+                    problem);
         } catch (ConfigException e) {
             LOG.error(
                     "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
                             + " restored; fix the problem and create the file again",
-                    file, e.problems());
+                    file,
+                    e.problems());
         } catch (IOException e) {
             LOG.error(
                     "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
                             + " restored; fix the problem and create the file again",
-                    file, e.toString());
+                    file,
+                    e.toString());
         }
         markRefused();
         return Optional.empty();
@@ -100,7 +103,8 @@ public final class RestoreFile {
             LOG.error(
                     "Failed to rename the access restore file {}: {}. The file was refused; delete or"
                             + " correct it to stop these errors",
-                    file, e.toString());
+                    file,
+                    e.toString());
         }
     }
 

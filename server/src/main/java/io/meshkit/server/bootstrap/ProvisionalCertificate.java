@@ -104,9 +104,8 @@ public final class ProvisionalCertificate {
             MemberCredentials.ofClientPort(config)
                     .replace(clientPortCertificate, key, Pem.encode(provisionalCertificate));
         }
-        LOG.warn(
-                "This member's certificates have expired or are no longer trusted; using a provisional"
-                        + " certificate until the member has rejoined the quorum, when it renews them automatically");
+        LOG.warn("This member's certificates have expired or are no longer trusted; using a provisional"
+                + " certificate until the member has rejoined the quorum, when it renews them automatically");
     }
 
     private static boolean isUsable(X509Certificate certificate, TrustFile trust, Instant now) {

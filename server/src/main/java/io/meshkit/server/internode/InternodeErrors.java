@@ -145,6 +145,7 @@ final class InternodeErrors {
         return RegistryException.of(
                 ErrorCode.INTERNAL,
                 "the checkpoint (a copy of the data for a member that is catching up) could not be sent",
-                "See the log of the sending member.", cause);
+                "See the log of the sending member.",
+                cause);
     }
 }

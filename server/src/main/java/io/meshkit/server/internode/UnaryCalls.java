@@ -43,9 +43,8 @@ final class UnaryCalls {
             public void onError(Throwable failure) {
                 // Keep the cause only for UNIMPLEMENTED, which callers test for. Lost connections are normal, and their
                 // stack traces are noise.
-                responseFuture.completeExceptionally(
-                        new RegistryException(
-                                toErrorDetail(member, failure), isUnimplemented(failure) ? failure : null));
+                responseFuture.completeExceptionally(new RegistryException(
+                        toErrorDetail(member, failure), isUnimplemented(failure) ? failure : null));
             }
 
             @Override

@@ -22,9 +22,9 @@ public final class CompositeServerHook implements ServerHook {
                 call.accept(hook);
             } catch (RuntimeException e) {
                 log().warn(
-                        "A server lifecycle hook failed, so a service manager such as systemd may have"
-                                + " missed a change of this node's state; the node continues",
-                        e);
+                                "A server lifecycle hook failed, so a service manager such as systemd may have"
+                                        + " missed a change of this node's state; the node continues",
+                                e);
             }
         }
     }

@@ -51,7 +51,8 @@ final class KnownMembersFile {
             LOG.warn(
                     "Ignoring the saved member list {}, which cannot be read: {}. This node looks for the"
                             + " quorum through the members in its configuration instead, so keep those up to date",
-                    file, FileProblem.describe(e));
+                    file,
+                    FileProblem.describe(e));
             return List.of();
         }
     }

@@ -232,7 +232,8 @@ public final class MemberChanges {
             LOG.warn(
                     "Node {} failed to join, and its entry as a joining node could not be cleared: {}. It"
                             + " does not count towards the majority, and can be added again under the same id",
-                    joiningMember.id(), e.getMessage());
+                    joiningMember.id(),
+                    e.getMessage());
         }
     }
 

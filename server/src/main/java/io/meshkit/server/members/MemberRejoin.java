@@ -173,9 +173,9 @@ public final class MemberRejoin implements AutoCloseable {
         long nowNanos = System.nanoTime();
         if (!reason.equals(loggedReason) || nowNanos - loggedNanos > TimeUnit.MILLISECONDS.toNanos(LOG_INTERVAL_MS)) {
             LOG.warn(
-                    "Member {} is still waiting to rejoin: {}. It keeps trying, and serves no clients"
-                            + " meanwhile",
-                    self.getNode(), reason);
+                    "Member {} is still waiting to rejoin: {}. It keeps trying, and serves no clients" + " meanwhile",
+                    self.getNode(),
+                    reason);
             loggedReason = reason;
             loggedNanos = nowNanos;
         }

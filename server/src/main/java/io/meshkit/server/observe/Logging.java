@@ -46,11 +46,11 @@ public final class Logging {
         root.addAppender(rateLimiter);
         JulBridge.install();
         // The JVM's own handler would print the exception to the console without its redaction.
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
-                root.error(
-                        "Thread {} terminated with an uncaught exception, so its work has stopped. Report"
-                                + " this as a bug, and restart the node if it misbehaves",
-                        thread.getName(), failure));
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> root.error(
+                "Thread {} terminated with an uncaught exception, so its work has stopped. Report"
+                        + " this as a bug, and restart the node if it misbehaves",
+                thread.getName(),
+                failure));
         level(config.level());
     }
 

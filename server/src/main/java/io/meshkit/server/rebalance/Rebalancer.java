@@ -229,7 +229,8 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
                 LOG.warn(
                         "Failed to rebalance namespace {}, so its automatic shard moves are delayed; will"
                                 + " retry: {}. If this repeats, increase this node's heap",
-                        namespace, e.getMessage());
+                        namespace,
+                        e.getMessage());
                 namespaces.put(namespace, new NamespaceState(previousState.unevenSinceMs(), nowMs + RETRY_MS));
                 return List.of();
             }

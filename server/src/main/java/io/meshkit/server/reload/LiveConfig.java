@@ -147,7 +147,8 @@ public final class LiveConfig implements Supplier<ServerConfig> {
             LOG.error(
                     "Failed to restore the previous settings of {} after a refused reload, so it may"
                             + " still use the new ones: correct the configuration and restart this node",
-                    component.name(), e);
+                    component.name(),
+                    e);
         }
     }
 }

@@ -251,7 +251,8 @@ final class RegionLink implements AutoCloseable {
             LOG.warn(
                     "Region {} does not answer: {}. Will retry; replication with it may be interrupted"
                             + " meanwhile. If this persists, run: omnirelay mesh replication status",
-                    region.getName(), describe(e));
+                    region.getName(),
+                    describe(e));
         }
         ErrorCode code =
                 e instanceof RegistryException registryException ? registryException.code() : ErrorCode.INTERNAL;

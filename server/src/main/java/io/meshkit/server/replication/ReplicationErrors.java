@@ -52,7 +52,8 @@ final class ReplicationErrors {
 
     static RegistryException sourceIncomplete() {
         return RegistryException.of(
-                ErrorCode.NO_QUORUM, "the source region does not have a complete copy of the records",
+                ErrorCode.NO_QUORUM,
+                "the source region does not have a complete copy of the records",
                 "Replication retries automatically. To check the source, run: omnirelay mesh replication status");
     }
 

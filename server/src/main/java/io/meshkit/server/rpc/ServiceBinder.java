@@ -153,7 +153,9 @@ public final class ServiceBinder {
             if (error.getCause() != null) {
                 LOG.error(
                         "RPC {} failed: {}. The client received this error; the cause follows",
-                        rpc.name(), error.getMessage(), error);
+                        rpc.name(),
+                        error.getMessage(),
+                        error);
             }
             observer.onError(Errors.toGrpc(error));
             return;

@@ -77,7 +77,8 @@ public final class ServiceManager implements ServerHook {
             LOG.warn(
                     "Failed to notify the service manager of {}: {}. If this repeats, systemd may"
                             + " consider this node hung and restart it; check NOTIFY_SOCKET",
-                    state.replace('\n', ' '), e.toString());
+                    state.replace('\n', ' '),
+                    e.toString());
         }
     }
 }

@@ -64,8 +64,7 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
         if (needsRewind && replica.featureLevel() < FeatureLevel.REWIND) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "cannot repair the clock: moving the quorum's time back needs feature level "
-                            + FeatureLevel.REWIND,
+                    "cannot repair the clock: moving the quorum's time back needs feature level " + FeatureLevel.REWIND,
                     "Upgrade all members, then run: omnirelay quorum upgrade finalize --yes");
         }
         RepairClockResponse.Builder response = RepairClockResponse.newBuilder().setTime(Times.timestamp(timeMs));

@@ -207,7 +207,8 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
                 LOG.error(
                         "Failed to read the store for a watch; closing it: {}. The client can resume it"
                                 + " on another node. If this repeats, check this node's disk",
-                        error.getMessage(), error);
+                        error.getMessage(),
+                        error);
             }
             watcher.fail(error);
         } finally {

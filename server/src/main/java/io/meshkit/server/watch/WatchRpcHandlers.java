@@ -148,9 +148,9 @@ public final class WatchRpcHandlers {
                 RegistryException error = Waits.asRegistryException(e);
                 if (error.getCause() != null) {
                     LOG.error(
-                            "Failed to start a watch: {}. The client received this error; the cause"
-                                    + " follows",
-                            error.getMessage(), error);
+                            "Failed to start a watch: {}. The client received this error; the cause" + " follows",
+                            error.getMessage(),
+                            error);
                 }
                 Errors.close(call, error);
             }

@@ -143,7 +143,8 @@ final class XdsStream implements StreamObserver<byte[]> {
             LOG.error(
                     "Failed to serve the xDS stream of {}; closing it. The client receives no updates"
                             + " until it reconnects. If this repeats, report it as a bug",
-                    clientName, e);
+                    clientName,
+                    e);
             fail(Waits.asRegistryException(e));
         }
     }

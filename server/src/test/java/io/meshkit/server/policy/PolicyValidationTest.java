@@ -53,9 +53,8 @@ class PolicyValidationTest {
 
         assertThat(validate(file, Map.of())).isEqualTo(1);
         assertThat(out())
-                .contains(
-                        "  error way-forbidden: the policy lists http2+protobuf for this endpoint,"
-                                + " but its category control-plane does not allow that\n")
+                .contains("  error way-forbidden: the policy lists http2+protobuf for this endpoint,"
+                        + " but its category control-plane does not allow that\n")
                 .contains("\nINVALID: ");
     }
 

@@ -116,8 +116,11 @@ final class PlainRoutes {
             // Errors.of() wraps an unexpected exception as the cause. Expected errors have no cause, and are not
             // logged.
             if (error.getCause() != null) {
-                LOG.error("HTTP request to {} failed unexpectedly; the client gets an error. If this"
-                        + " repeats, report a bug", route.path(), e);
+                LOG.error(
+                        "HTTP request to {} failed unexpectedly; the client gets an error. If this"
+                                + " repeats, report a bug",
+                        route.path(),
+                        e);
             }
             restExchange.fail(Errors.toGrpc(error).getStatus(), error, null);
         }

@@ -147,8 +147,8 @@ public final class ConsulApi implements AutoCloseable {
         } catch (InterruptedException e) {
             return Reply.text(503, "The agent is stopping.");
         } catch (RuntimeException e) {
-            log.accept("internal error (HTTP 500): failed to answer " + request.method() + " " + request.path()
-                    + ": " + e);
+            log.accept("internal error (HTTP 500): failed to answer " + request.method() + " " + request.path() + ": "
+                    + e);
             return Reply.text(500, "Internal error in the agent. See the agent's log for the cause.");
         }
     }

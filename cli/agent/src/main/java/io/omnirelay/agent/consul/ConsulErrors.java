@@ -232,8 +232,7 @@ final class ConsulErrors {
     }
 
     static ApiException tooManyChecks(int checksMax) {
-        return ApiException.invalid(
-                "A service can have at most " + checksMax + " checks.");
+        return ApiException.invalid("A service can have at most " + checksMax + " checks.");
     }
 
     static ApiException definitionTooLarge() {

@@ -85,8 +85,8 @@ final class AccessErrors {
     static RegistryException restoreNotAccepted(Path requestFile, Duration wait) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "cannot restore access: the leader did not accept the request in " + requestFile
-                        + " within " + wait.toSeconds() + " s",
+                "cannot restore access: the leader did not accept the request in " + requestFile + " within "
+                        + wait.toSeconds() + " s",
                 "Run this on the leader's machine, or on each machine in turn. If a node rejected the file, its"
                         + " log says why.");
     }

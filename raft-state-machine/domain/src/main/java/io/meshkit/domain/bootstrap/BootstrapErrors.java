@@ -1,11 +1,10 @@
 package io.meshkit.domain.bootstrap;
-import java.time.Instant;
-import io.meshkit.domain.validation.Times;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ExpectedAttestation;
 import io.meshkit.v1.IssueJoinTokenRequest;
@@ -13,6 +12,7 @@ import io.meshkit.v1.JoinRequest;
 import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.MemberIdentity;
 import io.meshkit.v1.WorkloadCertificate;
+import java.time.Instant;
 
 /** The errors of join tokens, certificates and issuing policies. */
 final class BootstrapErrors {

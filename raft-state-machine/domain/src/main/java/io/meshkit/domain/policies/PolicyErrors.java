@@ -1,13 +1,13 @@
 package io.meshkit.domain.policies;
-import java.time.Instant;
-import io.meshkit.domain.validation.Times;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authorization;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ErrorDetail;
+import java.time.Instant;
 
 /** The errors of action policies and approvals. */
 final class PolicyErrors {

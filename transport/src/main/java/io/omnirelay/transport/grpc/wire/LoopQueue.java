@@ -58,8 +58,10 @@ public final class LoopQueue {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("An I/O task of a gRPC call failed unexpectedly; the call may not complete. If"
-                        + " this repeats, report a bug", e);
+                LOG.error(
+                        "An I/O task of a gRPC call failed unexpectedly; the call may not complete. If"
+                                + " this repeats, report a bug",
+                        e);
             }
         }
         flush.run();
