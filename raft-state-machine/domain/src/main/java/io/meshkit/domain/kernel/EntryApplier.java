@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class EntryApplier {
-    private final DomainLimits limits;
     private final FencingCheck fencingCheck;
     private final AuthoritySource authoritySource;
     private final PolicySource policySource;
@@ -108,7 +107,6 @@ public final class EntryApplier {
             long leaderTimeMs,
             long term,
             long index) {
-        this.limits = environment.limits();
         this.fencingCheck = fencingCheck;
         this.authoritySource = authoritySource;
         this.policySource = policySource;
@@ -186,7 +184,7 @@ public final class EntryApplier {
         DedupeRow.Builder row = Dedupe.newRow(payloadHash, evaluation.storedOutcome(), evaluation.origin());
         if (budgetEnabled) {
             Dedupe.putCharged(
-                    overlay, environment.kinds(), key, row, request, evaluation.freeBytes(), limits, counters);
+                    overlay, environment.kinds(), key, row, request, evaluation.freeBytes(), environment.limits(), counters);
         } else {
             Dedupe.put(overlay, key, row, expiresAtMs());
             // Below the feature level BUDGET, older members apply every command whatever it costs, so this one must
@@ -261,7 +259,7 @@ public final class EntryApplier {
     }
 
     private long expiresAtMs() {
-        return counters.timeMs + limits.dedupeRetentionMs();
+        return counters.timeMs + environment.limits().dedupeRetentionMs();
     }
 
     /**
@@ -343,7 +341,7 @@ public final class EntryApplier {
      */
     public WriteBatch finish(boolean isComplete) {
         if (isComplete) {
-            Dedupe.sweep(overlay, counters, appliedCommandCount, limits);
+            Dedupe.sweep(overlay, counters, appliedCommandCount, environment.limits());
         }
         if (isResumed || !isComplete) {
             StateRows.putCommandsApplied(overlay, index, isComplete ? 0 : appliedCommandCount);
@@ -414,7 +412,7 @@ public final class EntryApplier {
     /** Returns an error if the principal's quota has no room for the outcome of a no-op or rejected command. */
     private @Nullable ErrorDetail checkOutcomeQuota(Request<?> request) {
         return isBudgetEnabled() && Budget.isLimited(request.operation())
-                ? new OutcomeAccount(overlay, request.caller().principal(), limits, counters.timeMs).checkQuota()
+                ? new OutcomeAccount(overlay, request.caller().principal(), environment.limits(), counters.timeMs).checkQuota()
                 : null;
     }
 
