@@ -3,7 +3,7 @@ package io.omnirelay.cli;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import picocli.CommandLine.ParameterException;
 

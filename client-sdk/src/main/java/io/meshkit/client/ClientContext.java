@@ -3,6 +3,7 @@ package io.meshkit.client;
 import static io.omnirelay.transport.internal.formats.YamlWriter.quoted;
 
 import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.Mapping;
@@ -82,7 +83,7 @@ public record ClientContext(
             boolean resolveNulls = true;
             tree = YamlReader.readValues(TextFiles.read(file), resolveNulls);
         } catch (IOException e) {
-            throw ClientErrors.invalidContext(file, "cannot be read: " + ClientErrors.whyUnreadable(e));
+            throw ClientErrors.invalidContext(file, "cannot be read: " + FileErrors.reason(e));
         } catch (YAMLException | TextLimits.ExceededException e) {
             throw ClientErrors.invalidContext(file, String.valueOf(e.getMessage()));
         }

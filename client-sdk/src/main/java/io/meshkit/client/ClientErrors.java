@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -18,13 +19,6 @@ final class ClientErrors {
 
     private ClientErrors() {}
 
-    /** Returns why a file cannot be read. The messages of the two most common exceptions contain only its path. */
-    static String whyUnreadable(Exception cause) {
-        if (cause instanceof NoSuchFileException) {
-            return "no such file or directory";
-        }
-        return cause instanceof AccessDeniedException ? "permission denied" : String.valueOf(cause.getMessage());
-    }
 
     // Creating a client
 
@@ -81,7 +75,7 @@ final class ClientErrors {
     static RegistryException unreadableCertificate(Path file, Exception cause) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                file + " cannot be read as a certificate: " + whyUnreadable(cause),
+                file + " cannot be read as a certificate: " + FileErrors.reason(cause),
                 USE_JOINED_DIRECTORY,
                 cause);
     }

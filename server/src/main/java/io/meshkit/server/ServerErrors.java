@@ -4,8 +4,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.StartupException;
 import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ final class ServerErrors {
 
     static StartupException logDirectoryNotWritable(Path directory, IOException cause) {
         return new StartupException(
-                "log.directory: " + directory + " cannot be written: " + FileProblem.describe(cause),
+                "log.directory: " + directory + " cannot be written: " + FileErrors.describe(cause),
                 "Give this process write access to the directory, or set log.directory to another one.",
                 cause);
     }

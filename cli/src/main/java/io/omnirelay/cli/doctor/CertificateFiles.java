@@ -1,7 +1,7 @@
 package io.omnirelay.cli.doctor;
 
 import io.omnirelay.cli.doctor.CertificateChecks.Validity;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.doctor;
 
 import io.omnirelay.cli.doctor.DiskChecks.SyncTimes;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.internal.files.TemporaryFile;
 import io.omnirelay.internal.files.TemporaryFile.Access;
 import java.io.IOException;

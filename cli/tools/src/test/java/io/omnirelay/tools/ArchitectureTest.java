@@ -84,6 +84,7 @@ class ArchitectureTest {
                                     "io.meshkit.api..",
                                     "io.meshkit.options..",
                                     "io.omnirelay.session.v1..",
+                                    "io.omnirelay.internal.files",
                                     "io.omnirelay.internal.secrets",
                                     "io.omnirelay.pki")
                             .or(errorDetail())),

@@ -5,8 +5,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -97,7 +97,7 @@ final class AccessErrors {
     // Access file
 
     static ConfigException accessFileUnreadable(Path file, IOException cause) {
-        return new ConfigException(List.of("access.file: " + file + " cannot be read: " + FileProblem.describe(cause)));
+        return new ConfigException(List.of("access.file: " + file + " cannot be read: " + FileErrors.describe(cause)));
     }
 
     private static ErrorDetail unauthenticated(String message, String hint) {

@@ -10,7 +10,6 @@ import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
@@ -19,6 +18,7 @@ import io.meshkit.v1.AuthorityKind;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.MemberAuthorities;
 import io.meshkit.v1.PolicyRequirement;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -205,7 +205,7 @@ public final class Authorities {
                     fetchIssuingKey(kind, reports);
                 }
             } catch (IOException | RegistryException e) {
-                failures.add("the " + kind.displayName + " cannot be updated: " + FileProblem.describe(e));
+                failures.add("the " + kind.displayName + " cannot be updated: " + FileErrors.describe(e));
             }
         }
         try {

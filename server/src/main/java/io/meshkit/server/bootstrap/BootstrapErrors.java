@@ -6,8 +6,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.NodeId;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.v1.MemberAuthorities;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -262,7 +262,7 @@ final class BootstrapErrors {
     static RegistryException keyNotStored(String node, CaKind kind, Exception cause) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                node + " cannot store the key of the " + kind.displayName + ": " + FileProblem.describe(cause),
+                node + " cannot store the key of the " + kind.displayName + ": " + FileErrors.describe(cause),
                 "Give the node write access to the directory of tls.raft.key,"
                         + " or set bootstrap.share-issuing-keys to false.",
                 cause);
@@ -341,7 +341,7 @@ final class BootstrapErrors {
     static RegistryException caFilesNotUpdated(String node, IOException cause) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                node + " cannot update its CA files: " + FileProblem.describe(cause),
+                node + " cannot update its CA files: " + FileErrors.describe(cause),
                 "Make sure that the node can replace them, then repeat the command.",
                 cause);
     }

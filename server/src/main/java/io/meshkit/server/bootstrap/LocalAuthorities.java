@@ -3,10 +3,10 @@ package io.meshkit.server.bootstrap;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.internal.v1.IssuingKey;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.MemberAuthorities;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.AuthorityFile;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.tls.TlsWatcher;
@@ -93,7 +93,7 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
                 }
             }
         } catch (IOException | CertificateException e) {
-            report.addProblems("a TLS file cannot be read: " + FileProblem.describe(e));
+            report.addProblems("a TLS file cannot be read: " + FileErrors.describe(e));
         }
         for (WatchedTls.Status status : reloadFirst ? tls.reload() : tls.status()) {
             if (status.problem() != null) {

@@ -11,7 +11,6 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
@@ -20,6 +19,7 @@ import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RenewCertificateRequest;
 import io.meshkit.v1.WorkloadCertificate;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SigningRequest;
@@ -124,7 +124,7 @@ final class MemberCertificateRenewer {
             lastWarning = "";
             return intervalMs;
         } catch (RegistryException | IOException | GeneralSecurityException e) {
-            warnOnce(FileProblem.describe(e));
+            warnOnce(FileErrors.describe(e));
             return Math.max(intervalMs, retryDelayMs());
         } catch (RuntimeException e) {
             if (!closed) {

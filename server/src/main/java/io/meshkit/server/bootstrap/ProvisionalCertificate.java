@@ -1,8 +1,8 @@
 package io.meshkit.server.bootstrap;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.PeerIdentity;
@@ -56,7 +56,7 @@ public final class ProvisionalCertificate {
             LOG.warn(
                     "Failed to replace this member's unusable certificates, so it may be unable to"
                             + " rejoin: {}. Fix the cause and restart the node",
-                    FileProblem.describe(e));
+                    FileErrors.describe(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.meshkit.server.config;
 
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -16,7 +17,7 @@ final class ConfigErrors {
     }
 
     static ConfigException fileUnreadable(Path file, IOException cause) {
-        return new ConfigException(List.of(file + ": cannot be read: " + FileProblem.describe(cause)));
+        return new ConfigException(List.of(file + ": cannot be read: " + FileErrors.describe(cause)));
     }
 
     static String malformedOverride(String flag) {

@@ -4,7 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.raft.StartupException;
 import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.FileProblem;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class StartSequence {
             succeeded = true;
             return result;
         } catch (IOException | IllegalArgumentException e) {
-            throw new StartupException(FileProblem.describe(e), "See the node's log for details.", e);
+            throw new StartupException(FileErrors.describe(e), "See the node's log for details.", e);
         } finally {
             long nanos = nanoTime.getAsLong() - stepStartNanos;
             steps.add(new StepDuration(name, nanos));

@@ -2,10 +2,10 @@ package io.meshkit.server.members;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.v1.QuorumMember;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -52,7 +52,7 @@ final class KnownMembersFile {
                     "Ignoring the saved member list {}, which cannot be read: {}. This node looks for the"
                             + " quorum through the members in its configuration instead, so keep those up to date",
                     file,
-                    FileProblem.describe(e));
+                    FileErrors.describe(e));
             return List.of();
         }
     }

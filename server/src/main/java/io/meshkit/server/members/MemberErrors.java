@@ -7,8 +7,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.v1.QuorumChange;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -151,7 +151,7 @@ final class MemberErrors {
 
     static StartupException dataDirectoryUnusable(IOException cause) {
         return new StartupException(
-                "the data directory cannot be used: " + FileProblem.describe(cause),
+                "the data directory cannot be used: " + FileErrors.describe(cause),
                 "Check the disk and the directory's owner, and start the node again.",
                 cause);
     }

@@ -4,7 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
-import io.meshkit.server.config.FileProblem;
+import io.omnirelay.internal.files.FileErrors;
 
 /** Creates the errors of the in-memory registry. */
 final class MemoryErrors {
@@ -12,7 +12,7 @@ final class MemoryErrors {
 
     static StartupException startFailed(Exception cause) {
         return new StartupException(
-                FileProblem.describe(cause), "Check the registry's settings, and that its ports are free.", cause);
+                FileErrors.describe(cause), "Check the registry's settings, and that its ports are free.", cause);
     }
 
     static StartupException notReady() {

@@ -3,13 +3,13 @@ package io.meshkit.server.reload;
 import io.meshkit.server.access.AccessFile;
 import io.meshkit.server.bootstrap.Issuer;
 import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.internode.MemberRevocationCheck;
 import io.meshkit.server.internode.MemberTls;
 import io.meshkit.server.jwt.JwksSource;
 import io.meshkit.server.probes.NodeProbes;
 import io.meshkit.server.replication.LinkIdentity;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.tls.CertificateChecks;
 import io.omnirelay.transport.tls.ListenerTls;
@@ -91,7 +91,7 @@ record FileChecks(List<String> problems, List<String> notices, Set<String> unusa
             CertificateChecks.problems(tls, null, signedBy == SignedBy.OWN_CA, now)
                     .forEach(problem -> notices.add(setting + ": " + problem));
         } catch (IOException | IllegalArgumentException e) {
-            problems.add(setting + ": " + FileProblem.describe(e));
+            problems.add(setting + ": " + FileErrors.describe(e));
             unusableTlsSettings.add(setting);
         }
     }
@@ -117,7 +117,7 @@ record FileChecks(List<String> problems, List<String> notices, Set<String> unusa
         try {
             JwksSource.file(Objects.requireNonNull(jwt.keysFile())).fetch();
         } catch (IOException e) {
-            problems.add("authentication.jwt.jwks-file: " + FileProblem.describe(e));
+            problems.add("authentication.jwt.jwks-file: " + FileErrors.describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,9 +1,9 @@
 package io.meshkit.server.reload;
 
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.internode.MemberHandshake;
 import io.netty.handler.ssl.SslContext;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.ClientCertificates;
 import io.omnirelay.transport.ServerTls;
@@ -78,7 +78,7 @@ record HandshakeChecks(List<String> problems, List<String> notices) {
         try {
             check.run();
         } catch (IOException | IllegalArgumentException e) {
-            problems.add(setting + ": " + FileProblem.describe(e));
+            problems.add(setting + ": " + FileErrors.describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             problems.add(setting + ": the TLS handshake was interrupted");

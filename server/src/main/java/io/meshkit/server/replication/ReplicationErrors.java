@@ -3,9 +3,9 @@ package io.meshkit.server.replication;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.FileProblem;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionState;
+import io.omnirelay.internal.files.FileErrors;
 import java.util.List;
 
 /** Creates the errors of replication between regions. */
@@ -15,7 +15,7 @@ final class ReplicationErrors {
     // Links to other regions
 
     static ConfigException certificateUnusable(Exception cause) {
-        return new ConfigException(List.of("replication: " + FileProblem.describe(cause)));
+        return new ConfigException(List.of("replication: " + FileErrors.describe(cause)));
     }
 
     static RegistryException noCertificate() {

@@ -197,7 +197,7 @@ class ReloaderTest {
                 .singleElement()
                 .asString()
                 .startsWith("tls.client: ")
-                .endsWith("none.key: no such file");
+                .endsWith("none.key: no such file or directory");
     }
 
     @Test

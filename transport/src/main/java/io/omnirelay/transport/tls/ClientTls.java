@@ -1,5 +1,6 @@
 package io.omnirelay.transport.tls;
 
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.TlsSource;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class ClientTls<T> implements Supplier<T> {
             this.material = source.current();
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "the client's TLS certificate, key or CA cannot be read: " + TlsErrors.describe(e), e);
+                    "the client's TLS certificate, key or CA cannot be read: " + FileErrors.describe(e), e);
         }
         this.context = contextFactory.apply(material);
     }
@@ -48,7 +49,7 @@ public final class ClientTls<T> implements Supplier<T> {
             }
             lastLoggedProblem = "";
         } catch (IOException | IllegalArgumentException e) {
-            String message = TlsErrors.describe(e);
+            String message = FileErrors.describe(e);
             if (!message.equals(lastLoggedProblem)) {
                 lastLoggedProblem = message;
                 LOG.warn("Failed to reload the client's TLS certificates; the previous ones stay in use: {}", message);

@@ -1,5 +1,6 @@
 package io.omnirelay.transport.tls;
 
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.ServerTls;
 import java.io.IOException;
 import java.time.Duration;
@@ -142,7 +143,7 @@ public final class WatchedTls {
             return files.read();
         } catch (IOException | IllegalArgumentException e) {
             lastRead = null;
-            recordFailure("a file cannot be read: " + TlsErrors.describe(e));
+            recordFailure("a file cannot be read: " + FileErrors.describe(e));
             return null;
         }
     }

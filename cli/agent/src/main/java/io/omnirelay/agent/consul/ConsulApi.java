@@ -8,7 +8,7 @@ import io.omnirelay.agent.consul.http.PassedRequests;
 import io.omnirelay.agent.consul.http.Reply;
 import io.omnirelay.agent.consul.http.Request;
 import io.omnirelay.agent.consul.http.Route;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.URI;

@@ -6,7 +6,7 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.PassedRequests;
 import io.omnirelay.agent.consul.http.Request;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

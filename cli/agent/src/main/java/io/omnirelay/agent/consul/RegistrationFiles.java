@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import io.omnirelay.agent.consul.Instance.Check;
 import io.omnirelay.agent.consul.Instance.Service;
 import io.omnirelay.agent.consul.http.ApiException;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

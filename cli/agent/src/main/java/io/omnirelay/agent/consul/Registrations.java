@@ -8,7 +8,7 @@ import io.omnirelay.agent.consul.Instance.Check;
 import io.omnirelay.agent.consul.Instance.Node;
 import io.omnirelay.agent.consul.Instance.Service;
 import io.omnirelay.agent.consul.http.ApiException;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;

@@ -2,6 +2,7 @@ package io.omnirelay.cli.output;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.omnirelay.cli.mesh.certificates;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -11,7 +11,7 @@ import io.omnirelay.cli.common.LocalRegions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.regions.Regions;
-import io.omnirelay.cli.output.FileErrors;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

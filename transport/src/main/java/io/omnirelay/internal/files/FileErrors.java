@@ -1,4 +1,4 @@
-package io.omnirelay.cli.output;
+package io.omnirelay.internal.files;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -9,35 +9,42 @@ import java.nio.file.FileSystemException;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Turns an {@link IOException} into a readable reason, because its message often contains only the file's name. */
 public final class FileErrors {
+    private static final Map<Class<?>, String> REASONS = Map.of(
+            NoSuchFileException.class, "no such file or directory",
+            AccessDeniedException.class, "permission denied",
+            NotDirectoryException.class, "not a directory",
+            DirectoryNotEmptyException.class, "the directory is not empty",
+            FileAlreadyExistsException.class, "the file already exists",
+            FileSystemLoopException.class, "too many levels of symbolic links");
+
     private FileErrors() {}
 
     /** Returns the reason without the file's name, for example {@code permission denied}. */
-    public static String reason(IOException e) {
-        String detail = switch (e) {
-            case NoSuchFileException missing -> "no such file or directory";
-            case AccessDeniedException denied -> "permission denied";
-            case NotDirectoryException file -> "not a directory";
-            case DirectoryNotEmptyException notEmpty -> "the directory is not empty";
-            case FileAlreadyExistsException alreadyExists -> "the file already exists";
-            case FileSystemLoopException loop -> "too many levels of symbolic links";
-            case FileSystemException fileSystemError -> fileSystemError.getReason();
-            case FileNotFoundException notFound -> parenthesizedPart(notFound.getMessage());
-            default -> e.getMessage();
-        };
+    public static String reason(Exception e) {
+        String detail = detail(e);
         return detail == null || detail.isBlank() ? e.getClass().getSimpleName() : decapitalize(detail);
     }
 
     /** Returns the reason preceded by the file's name, if the exception has one. */
-    public static String describe(IOException e) {
+    public static String describe(Exception e) {
         if (e instanceof FileNotFoundException) {
             return String.valueOf(e.getMessage());
         }
         String file = e instanceof FileSystemException fileSystemError ? fileSystemError.getFile() : null;
         return file == null ? reason(e) : file + ": " + reason(e);
+    }
+
+    private static @Nullable String detail(Exception e) {
+        if (e instanceof FileSystemException fileSystemError) {
+            String known = REASONS.get(e.getClass());
+            return known != null ? known : fileSystemError.getReason();
+        }
+        return e instanceof FileNotFoundException ? parenthesizedPart(e.getMessage()) : e.getMessage();
     }
 
     /** Returns the part in parentheses of a message like "/x (Permission denied)". */
