@@ -2,6 +2,7 @@ package io.meshkit.raft;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.v1.ErrorDetail;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -51,7 +52,7 @@ public final class ReplicaErrors {
     }
 
     public static RegistryException majorityTimedOut(long timeoutMs) {
-        return noQuorum("a majority of the members did not respond to the leader within " + timeoutMs + " ms");
+        return noQuorum("a majority of the members did not respond to the leader within " + Quantities.formatMs(timeoutMs));
     }
 
     public static RegistryException deadlineDuringRead() {
@@ -59,7 +60,7 @@ public final class ReplicaErrors {
     }
 
     public static RegistryException indexNotApplied(long index) {
-        return deadlineNotApplied("timed out waiting for this node to apply log index " + index);
+        return deadlineNotApplied("timed out waiting for this node to catch up to Raft log index " + index);
     }
 
     public static RegistryException revisionNotApplied(long revision) {
@@ -69,7 +70,7 @@ public final class ReplicaErrors {
     // --- Mutations ---
 
     public static RegistryException mutationTooLarge(long bytes, long bytesMax) {
-        return tooLarge("the mutation has " + bytes + " bytes, which exceeds the limit of " + bytesMax);
+        return tooLarge("the mutation has " + Quantities.formatBytes(bytes) + ", which exceeds the limit of " + Quantities.formatBytes(bytesMax));
     }
 
     public static RegistryException entryTooLarge() {

@@ -133,6 +133,6 @@ class FailoverPolicyCommandTest {
         status.getOwnBuilder().getReplicationBuilder().addRegionsBuilder().setName("us");
         registry.server().on("GetReplicationStatus", q -> status.build());
 
-        assertThat(update("us --failover-mode automatic")).contains("us is a region", "an operator's decision");
+        assertThat(update("us --failover-mode automatic")).contains("us is a region", "only manual failover");
     }
 }

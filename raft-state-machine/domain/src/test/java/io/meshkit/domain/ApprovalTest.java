@@ -469,7 +469,7 @@ class ApprovalTest {
                         IntStream.range(0, 200).mapToObj(i -> Make.register("p-" + "x".repeat(100) + i)))
                 .toArray(Message[]::new));
         ask(CAROL, large);
-        refused(CAROL, asking(tooLarge), ErrorCode.LIMIT_EXCEEDED, "can be approved");
+        refused(CAROL, asking(tooLarge), ErrorCode.LIMIT_EXCEEDED, "too large for an approval request");
     }
 
     @Test

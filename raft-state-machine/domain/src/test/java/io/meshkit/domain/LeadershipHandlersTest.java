@@ -43,7 +43,7 @@ class LeadershipHandlersTest {
                         "no ttl",
                         Make.campaign("x", "a", false).toBuilder().clearTtl().build(),
                         INVALID_REQUEST,
-                        "ttl is 0 ms"),
+                        "ttl is 0s"),
                 Refusal.of("too many labels", manyLabels.build(), LIMIT_EXCEEDED, "at most 64"),
                 Refusal.of("led", Make.campaign("x", "b", false), PRECONDITION_FAILED, "has the leader a", LED),
                 Refusal.of("full queue", Make.campaign("x", "z", true), LIMIT_EXCEEDED, "64 waiting candidates", full),

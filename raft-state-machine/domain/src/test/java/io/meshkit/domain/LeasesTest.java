@@ -33,8 +33,8 @@ class LeasesTest {
                 .mapToObj(id -> Make.step(RENEW, id, 1))
                 .toArray(LeaseStep[]::new);
         return Stream.of(
-                Refusal.of("ttl too short", Make.leased("p", 999), INVALID_REQUEST, "1000 to 86400000 ms"),
-                Refusal.of("ttl too long", Make.leased("p", 86_400_001), INVALID_REQUEST, "86400001 ms"),
+                Refusal.of("ttl too short", Make.leased("p", 999), INVALID_REQUEST, "from 1s to 1d."),
+                Refusal.of("ttl too long", Make.leased("p", 86_400_001), INVALID_REQUEST, "is 1d 1ms"),
                 Refusal.of("leave: another lease", Make.leave("p", 7), LEASE_EXPIRED, "has lease 1", leased),
                 Refusal.of("leave: no lease", Make.leave("p", 7), LEASE_EXPIRED, "has no lease", Make.register("p")),
                 Refusal.of("leave: negative", Make.leave("p", -1), INVALID_REQUEST, "leaseId", leased),

@@ -216,10 +216,10 @@ class ServicesTest {
                 peer("e", "grpc", "host:80"));
         assertThat(findings())
                 .containsExactly(
-                        "excluded, address cannot be called: c",
+                        "excluded, address is malformed or a wildcard: c",
                         "excluded, address of another peer: b",
                         "excluded, no grpc, http2, http, https or tcp endpoint: d",
-                        "only in SRV records, as xDS and A records need an IP address: e");
+                        "peers that appear only in SRV records, as xDS and A records need an IP address: e");
 
         given(Make.leave("a", 0), orders().setPort(81));
         assertThat(order("", "")).startsWith("b=0 d=0 e=0 a=left");

@@ -1,5 +1,6 @@
 package io.meshkit.raft.health;
 
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.NodeId;
@@ -188,16 +189,16 @@ public final class DiskMonitor implements AutoCloseable {
             case HEALTHY -> LOG.info("The disk of {} has recovered", ownReport.path());
             case SLOW ->
                 LOG.warn(
-                        "The disk of {} is slow: a sync takes {} ms, which can delay writes. Check the disk and"
+                        "The disk of {} is slow: a sync takes {}, which can delay writes. Check the disk and"
                                 + " what else uses it",
                         ownReport.path(),
-                        ownReport.delayMs());
+ Quantities.formatMs(ownReport.delayMs()));
             case STALLED ->
                 LOG.error(
-                        "The disk of {} has not responded for {} ms; this node cannot write until it does."
+                        "The disk of {} has not responded for {}; this node cannot write until it does."
                                 + " Check the disk",
                         ownReport.path(),
-                        ownReport.delayMs());
+ Quantities.formatMs(ownReport.delayMs()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.meshkit.raft.health;
 
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskReport.State;
 import io.meshkit.raft.DiskStatus;
@@ -150,9 +151,9 @@ final class HandoverPolicy {
 
     private Optional<Action> stepDownForDisk(RaftView raft, Predicate<NodeId> hasFasterDisk, long delayMs) {
         String reason = isStalled()
-                ? "the disk of " + dataDirectory + " has not responded for " + delayMs + " ms"
-                : "the disk of " + dataDirectory + " takes " + delayMs
-                        + " ms to sync, much longer than the disks of a majority of the members";
+                ? "the disk of " + dataDirectory + " has not responded for " + Quantities.formatMs(delayMs)
+                : "the disk of " + dataDirectory + " takes " + Quantities.formatMs(delayMs)
+ + " to sync, much longer than the disks of a majority of the members";
         long sinceTransferMs = transferTerm == raft.term() ? nowMs - transferAtMs : Long.MAX_VALUE;
         if (sinceTransferMs >= TRANSFER_RETRY_MS) {
             Optional<NodeId> target = raft.followers().stream()
@@ -181,8 +182,8 @@ final class HandoverPolicy {
         backoffUntilMs = nowMs + backoffMs;
         return resign(
                 raft,
-                "its followers answer heartbeats, but have acknowledged no entry for " + replicationWaitMs
-                        + " ms; check whether the network drops large packets from this node");
+                "its followers answer heartbeats, but have acknowledged no entry for " + Quantities.formatMs(replicationWaitMs)
+ + "; check whether the network drops large packets from this node");
     }
 
     private Optional<Action> resign(RaftView raft, String reason) {

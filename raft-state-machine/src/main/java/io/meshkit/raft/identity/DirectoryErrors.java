@@ -2,6 +2,7 @@ package io.meshkit.raft.identity;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
@@ -34,9 +35,8 @@ final class DirectoryErrors {
 
     static StartupException tooLittleSpace(ReplicaConfig config, long freeBytes) {
         return new StartupException(
-                "the disk of " + config.directory() + " has " + freeBytes
-                        + " bytes free, less than raft.free-space-bytes-min "
-                        + config.limits().freeSpaceBytesMin(),
+                "the disk of " + config.directory() + " has " + Quantities.formatBytes(freeBytes)
+ + " free, but raft.free-space-bytes-min requires " + Quantities.formatBytes(config.limits().freeSpaceBytesMin()),
                 "Free disk space, and start the node again.");
     }
 
@@ -58,7 +58,7 @@ final class DirectoryErrors {
     static StartupException dataLost(NodeId self, String reason) {
         return new StartupException(
                 reason + ", but " + self
-                        + " has run before: it has lost its votes and the log entries that it acknowledged",
+                        + " has run before, so it has lost data that the quorum relies on",
                 StartupException.LOST_DATA_HINT);
     }
 
@@ -85,7 +85,7 @@ final class DirectoryErrors {
 
     static StartupException sourceWithoutIdentity(Path directory) {
         return new StartupException(
-                directory + " has no file '" + Identity.FILE + "'", "Specify a member's data directory with --from.");
+                directory + " is not a member's data directory: it has no file '" + Identity.FILE + "'", "Specify a member's data directory with --from.");
     }
 
     static StartupException sourceOfAnotherCluster(Path directory, Identity identity, UUID clusterId) {

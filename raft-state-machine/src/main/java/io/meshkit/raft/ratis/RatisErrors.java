@@ -35,9 +35,12 @@ final class RatisErrors {
                         + " and tls.raft.ca.");
     }
 
-    static StartupException startFailed(Throwable cause) {
+    static StartupException startFailed(ReplicaConfig config, Throwable cause) {
         return new StartupException(
-                "failed to start Raft: " + cause.getMessage(), "See the node's log for details.", cause);
+                "failed to start Raft with the data directory " + config.directory() + ": " + cause.getMessage(),
+                "Check that this user can write to the directory, that its disk has space, and that the Raft port "
+                        + config.selfMember().port() + " is free. The node's log has the full error.",
+                cause);
     }
 
     // --- The source of a disaster recovery ---
@@ -92,7 +95,7 @@ final class RatisErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "Raft rejected the membership change: " + cause.getMessage(),
-                "Check the members and their logs, then retry.",
+                "Check with 'omnirelay quorum status' that the members are reachable, then retry.",
                 cause);
     }
 }

@@ -79,7 +79,7 @@ record ReplicaCore(
             throw e;
         } catch (IOException | RuntimeException e) {
             closeAll(openResources);
-            throw RatisErrors.startFailed(ReplicaErrors.unwrap(e));
+            throw RatisErrors.startFailed(config, ReplicaErrors.unwrap(e));
         }
     }
 

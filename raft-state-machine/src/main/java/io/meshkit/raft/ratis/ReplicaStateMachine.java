@@ -326,7 +326,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
                 flushedIndex = applied;
             }
         } catch (RuntimeException | IOException e) {
-            dependencies.fatalHandler().fatal("the store cannot be flushed", e);
+            dependencies.fatalHandler().fatal("the store cannot be flushed (check the disk and its free space)", e);
             throw e;
         }
         if (position.index() > progress.snapshot().index()) {
@@ -390,7 +390,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
                     install(pending.fetched());
                     pendingInstall = null;
                 } catch (IOException | RuntimeException e) {
-                    dependencies.fatalHandler().fatal("the fetched snapshot cannot be installed", e);
+                    dependencies.fatalHandler().fatal("the fetched snapshot cannot be installed (check the disk and its free space)", e);
                     throw e;
                 }
             }
@@ -459,7 +459,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-        dependencies.fatalHandler().fatal("the Raft log cannot be written", cause);
+        dependencies.fatalHandler().fatal("the Raft log cannot be written (check the disk and its free space)", cause);
     }
 
     @Override

@@ -72,7 +72,7 @@ class DataDirectoryTest {
     void identityWithoutLog_isAmnesiaAndIsRefused() throws Exception {
         open(CLUSTER, "node-1").close();
         DurableFiles.deleteTree(directory.resolve("raft"));
-        requireRefused(CLUSTER, "node-1", "has lost its votes and the log entries");
+        requireRefused(CLUSTER, "node-1", "has lost data that the quorum relies on");
     }
 
     @Test

@@ -70,7 +70,7 @@ final class Database implements AutoCloseable {
                 }
                 log.warn(
                         "RocksDB was built without {}; opening {} without that compression, so the store"
-                                + " may use more disk space",
+                                + " may use more disk space. No action is needed",
                         compression,
                         directory);
             }
@@ -190,7 +190,7 @@ final class Database implements AutoCloseable {
         tables.forEach(table -> unknownTables.remove(table.name()));
         if (!unknownTables.isEmpty()) {
             throw new StorageException("cannot open " + directory + ": it has tables that this version does not know: "
-                    + unknownTables + "; a newer version or another program wrote it");
+                    + unknownTables + "; a newer version or another program wrote it. Use the version that wrote it");
         }
     }
 

@@ -41,7 +41,8 @@ final class Natives {
                 DurableFiles.deleteTree(directory);
             }
         } catch (IOException e) {
-            throw new StorageException("cannot unpack RocksDB's native library into " + parent + ": " + e, e);
+            throw new StorageException("cannot unpack RocksDB's native library into " + parent + ": " + e
+ + ". Set the system property " + WORKDIR_PROPERTY + " to a writable directory", e);
         }
     }
 

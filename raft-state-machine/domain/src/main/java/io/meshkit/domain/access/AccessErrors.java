@@ -156,9 +156,9 @@ final class AccessErrors {
     static ErrorDetail incompatibleLimits() {
         return Errors.invalid(
                 "binding.clusters",
-                "the binding would match no record, because it combines limits for different kinds of"
-                        + " records: namespaces (shards), clusters or peer roles (peers), and config names",
-                "Grant a separate binding for each kind. To grant the binding anyway, use --force.");
+                "the binding would match no record, because it combines limits for different kinds of records",
+                "Grant separate bindings for shards (namespaces), peers (clusters and peer roles) and config names."
+                        + " To grant the binding anyway, use --force.");
     }
 
     static ErrorDetail locksWithOtherLimits() {

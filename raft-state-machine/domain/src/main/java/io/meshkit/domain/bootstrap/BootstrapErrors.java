@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ExpectedAttestation;
@@ -129,7 +130,7 @@ final class BootstrapErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 "lifetime",
-                "lifetime is " + requestedMs + " ms, but " + tokenLimitPhrase + " at most " + tokenMaxMs + " ms",
+                "the requested certificate lifetime is " + Quantities.formatMs(requestedMs) + ", but " + tokenLimitPhrase + " at most " + Quantities.formatMs(tokenMaxMs),
                 "Specify a shorter lifetime, or omit it.");
     }
 
@@ -261,9 +262,9 @@ final class BootstrapErrors {
     static ErrorDetail invalidInitialLifetime(long lifetimeMs) {
         return Errors.invalid(
                 "firstCertificate.expiresAt",
-                "the lifetime of an initial member's certificate is " + lifetimeMs + " ms, which is out of range",
-                "Use a certificate that is valid for " + DomainLimits.CERTIFICATE_LIFETIME_MS_MIN + " to "
-                        + DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX + " ms.");
+                "the lifetime of an initial member's certificate is " + Quantities.formatMs(lifetimeMs) + ", which is out of range",
+                "Use a certificate that is valid for " + Quantities.formatMs(DomainLimits.CERTIFICATE_LIFETIME_MS_MIN) + " to "
+                        + Quantities.formatMs(DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX) + ".");
     }
 
     static ErrorDetail invalidHost(String field, String host) {

@@ -3,6 +3,7 @@ package io.meshkit.domain.bootstrap;
 import com.google.protobuf.Duration;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ record CertificateLifetime(
         }
         ErrorDetail noPolicyError = limits.checkPolicyMatches();
         return noPolicyError == null && requestedLifetime != null && Times.ms(requestedLifetime) > maxMs()
-                ? limits.limitExceededError(FIELD, Times.ms(requestedLifetime) + " ms", maxMs() + " ms")
+                ? limits.limitExceededError(FIELD, Quantities.formatMs(Times.ms(requestedLifetime)), Quantities.formatMs(maxMs()))
                 : noPolicyError;
     }
 

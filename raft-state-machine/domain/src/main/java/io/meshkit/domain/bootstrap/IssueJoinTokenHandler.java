@@ -13,6 +13,7 @@ import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ExpectedAttestation;
@@ -105,14 +106,14 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
     private static @Nullable ErrorDetail checkLimits(IssuingLimits limits, IssueJoinTokenRequest request) {
         long ttlMaxMs = limits.maxTokenTtlMs(DomainLimits.JOIN_TOKEN_TTL_MS_MAX);
         if (request.hasTtl() && Times.ms(request.getTtl()) > ttlMaxMs) {
-            return limits.limitExceededError("ttl", Times.ms(request.getTtl()) + " ms", ttlMaxMs + " ms");
+            return limits.limitExceededError("ttl", Quantities.formatMs(Times.ms(request.getTtl())), Quantities.formatMs(ttlMaxMs));
         }
         long lifetimeMaxMs = limits.maxCertificateLifetimeMs(DomainLimits.CERTIFICATE_LIFETIME_MS_MAX);
         if (request.hasCertificateLifetimeMax() && Times.ms(request.getCertificateLifetimeMax()) > lifetimeMaxMs) {
             return limits.limitExceededError(
                     "certificateLifetimeMax",
-                    Times.ms(request.getCertificateLifetimeMax()) + " ms",
-                    lifetimeMaxMs + " ms");
+                    Quantities.formatMs(Times.ms(request.getCertificateLifetimeMax())),
+                    Quantities.formatMs(lifetimeMaxMs));
         }
         int usesMax = limits.maxTokenUses(DomainLimits.JOIN_TOKEN_USES_MAX);
         return request.getUsesMax() <= usesMax

@@ -5,10 +5,12 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
+import java.util.function.LongFunction;
 
 /**
  * Meters the work of one command in the state machine (bytes read, config values parsed, bytes changed and response
@@ -100,21 +102,21 @@ public final class Budget implements MeteredView.Meter {
     @Override
     public void chargeRead(long bytes) {
         readBytes += bytes;
-        enforceLimit(readBytes, READ_BYTES_MAX, "the records that the mutation reads exceed", "bytes");
+        enforceLimit(readBytes, READ_BYTES_MAX, "the records that the mutation reads exceed", Quantities::formatBytes);
     }
 
     /** Charges the JSON values even if the handler does not parse them, because the receiver of the response will. */
     @Override
     public void chargeDocument(byte[] row) {
         valueCount += EncodedDocuments.countValues(row);
-        enforceLimit(valueCount, VALUES_MAX, "the config documents that the mutation reads exceed", "values");
+        enforceLimit(valueCount, VALUES_MAX, "the config documents that the mutation reads exceed", max -> max + " values");
     }
 
     /** Charges the encoded size of a change to a record. */
     public void chargeChange(long bytes) {
         if (isMetered()) {
             changedBytes += bytes;
-            enforceLimit(changedBytes, CHANGED_BYTES_MAX, "the mutation's old and new records exceed", "bytes");
+            enforceLimit(changedBytes, CHANGED_BYTES_MAX, "the mutation's old and new records exceed", Quantities::formatBytes);
         }
     }
 
@@ -122,7 +124,7 @@ public final class Budget implements MeteredView.Meter {
     public void chargeResponse(long bytes) {
         if (isMetered()) {
             responseBytes = bytes;
-            enforceLimit(responseBytes, RESPONSE_BYTES_MAX, "the response would exceed", "bytes");
+            enforceLimit(responseBytes, RESPONSE_BYTES_MAX, "the response would exceed", Quantities::formatBytes);
         }
     }
 
@@ -131,13 +133,13 @@ public final class Budget implements MeteredView.Meter {
         return readBytes + valueCount * EncodedDocuments.VALUE_BYTES + changedBytes + responseBytes;
     }
 
-    private void enforceLimit(long total, long max, String problem, String unit) {
+    private void enforceLimit(long total, long max, String problem, LongFunction<String> format) {
         if (!mayBeCostly && cost() > ORDINARY_COST_MAX) {
             throw new PostponedException();
         }
         if (limited && total > max) {
             throw new ExceededException(
-                    Errors.of(ErrorCode.LIMIT_EXCEEDED, problem + " the limit of " + max + " " + unit, HINT));
+                    Errors.of(ErrorCode.LIMIT_EXCEEDED, problem + " the limit of " + format.apply(max), HINT));
         }
     }
 

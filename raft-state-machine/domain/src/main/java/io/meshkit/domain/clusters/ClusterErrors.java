@@ -76,8 +76,9 @@ final class ClusterErrors {
 
     static ErrorDetail automaticRegionFailover(Cluster cluster) {
         return Errors.precondition(
-                ClusterHandlers.describeRegionRule(cluster.getId()),
-                "Set the failover mode to manual. To fail over, run: omnirelay mesh clusters promote REGION");
+                "cannot enable automatic failover: " + ClusterHandlers.describeRegionRule(cluster.getId()),
+                "Set the failover mode to manual. To fail over to another region, run:"
+                        + " omnirelay mesh clusters promote REGION");
     }
 
     static ErrorDetail dependencyNotFound(String dependency) {

@@ -308,7 +308,7 @@ public final class ClusterHandlers {
 
     /** Explains why the cluster of a region takes no part in automatic failover. */
     public static String describeRegionRule(String id) {
-        return id + " is a region, and failover between regions is always an operator's decision";
+        return id + " is a region, and regions support only manual failover";
     }
 
     private static @Nullable ErrorDetail checkDependenciesExist(CommandContext context, Cluster cluster) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Value;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.v1.ErrorDetail;
 
 /** The errors of requests for config documents. */
@@ -17,8 +18,8 @@ final class ConfigErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 field,
-                "the structured document takes " + document.getSerializedSize() + " bytes when encoded, but at most "
-                        + DomainLimits.CONFIG_ENCODED_BYTES_MAX + " are allowed",
+                "the structured document takes " + Quantities.formatBytes(document.getSerializedSize()) + " when encoded, but at most "
+                        + Quantities.formatBytes(DomainLimits.CONFIG_ENCODED_BYTES_MAX) + " are allowed",
                 "Store it as a text document, or split it into several documents.");
     }
 

@@ -76,7 +76,7 @@ final class CommandErrors {
     static ErrorDetail postponed() {
         return Errors.of(
                 ErrorCode.DEADLINE_EXCEEDED,
-                "too many mutations of large records are in progress",
+                "the mutation was not applied, because too many mutations of large records are in progress",
                 "Retry with the same request id, and send fewer at a time.");
     }
 

@@ -3,6 +3,7 @@ package io.meshkit.domain.leadership;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Leadership;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,8 @@ final class LeadershipErrors {
     static ErrorDetail tooLarge(Leadership election) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "election " + election.getScope() + " would take " + election.getSerializedSize()
-                        + " bytes with its candidates, and the limit is " + DomainLimits.LEADERSHIP_BYTES_MAX,
+                "election " + election.getScope() + " would take " + Quantities.formatBytes(election.getSerializedSize())
+ + " with its candidates, and the limit is " + Quantities.formatBytes(DomainLimits.LEADERSHIP_BYTES_MAX),
                 "Give the candidates fewer or shorter labels.");
     }
 

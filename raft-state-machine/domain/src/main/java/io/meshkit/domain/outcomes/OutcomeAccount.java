@@ -8,6 +8,7 @@ import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Table;
@@ -131,8 +132,7 @@ public final class OutcomeAccount {
                 : RegistryException.detail(
                                 ErrorCode.OVERLOADED,
                                 "the caller has sent too many rejected or no-op mutations: their responses, which are"
-                                        + " stored for retries, have reached the limit of " + limits.outcomeBytesMax()
-                                        + " bytes",
+                                        + " stored for retries, have reached the limit of " + Quantities.formatBytes(limits.outcomeBytesMax()),
                                 "Stop repeating mutations that change nothing or are rejected."
                                         + " Other mutations are still accepted.")
                         .setRetryDelay(Times.duration(firstExpiryMs - timeMs))

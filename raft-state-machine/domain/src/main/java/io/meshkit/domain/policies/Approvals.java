@@ -37,17 +37,17 @@ final class Approvals {
         Approval approval = APPROVAL.get(context.view(), APPROVAL.ref(id));
         boolean callerIsRequester = approval != null && approval.getRequester().equals(context.principal());
         if (approval == null || !(callerIsRequester || mayRead(context, id, approval))) {
-            return id + " does not exist: it was used, was rejected or has expired";
+            return "approval " + id + " does not exist: it was used, was rejected or has expired";
         }
         if (!callerIsRequester) {
-            return id + " was requested by " + approval.getRequester();
+            return "approval " + id + " was requested by " + approval.getRequester();
         }
         if (isExpired(approval, context)) {
-            return id + " has expired";
+            return "approval " + id + " has expired";
         }
         if (!approval.getMutationSha256()
                 .equals(UnsafeByteOperations.unsafeWrap(context.mutation().sha256()))) {
-            return id + " is for another mutation: the request and its options must be identical";
+            return "approval " + id + " is for another mutation: the request and its options must be identical";
         }
         int requiredVotes = policy.getRequiredApprovals();
         long voteCount = approval.getApprovedByList().stream()

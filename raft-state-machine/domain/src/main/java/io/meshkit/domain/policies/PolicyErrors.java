@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authorization;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ErrorDetail;
@@ -74,7 +75,8 @@ final class PolicyErrors {
     static ErrorDetail tooLargeToApprove(int bytes, int bytesMax) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the mutation has " + bytes + " bytes, but at most " + bytesMax + " can be approved",
+                "the mutation is too large for an approval request: it has " + Quantities.formatBytes(bytes)
+ + ", and the limit is " + Quantities.formatBytes(bytesMax),
                 "Split it into smaller mutations.");
     }
 

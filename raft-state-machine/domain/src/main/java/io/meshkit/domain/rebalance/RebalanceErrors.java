@@ -1,6 +1,7 @@
 package io.meshkit.domain.rebalance;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
@@ -17,7 +18,7 @@ final class RebalanceErrors {
     static ErrorDetail nothingToMove(String namespace) {
         return Errors.precondition(
                 "no rebalance plan was created: nothing needs to move in namespace " + namespace,
-                "Specify the moves explicitly, or lower the policy's tolerancePercent.");
+                "To move shards anyway, specify the moves, or lower the policy's tolerancePercent.");
     }
 
     static ErrorDetail shardNotFound(String field, String namespace, RebalanceMove requestedMove) {
@@ -32,8 +33,9 @@ final class RebalanceErrors {
         return Errors.ofField(
                 ErrorCode.PRECONDITION_FAILED,
                 field + ".toNodeId",
-                "peer " + requestedMove.getToNodeId() + " cannot receive shards: it " + refusal,
-                "Choose another peer.");
+                "cannot move shard " + requestedMove.getShardId() + " to peer " + requestedMove.getToNodeId()
+ + ": the peer " + OwnerEligibility.explain(refusal),
+                "Choose another peer. To list the peers and their states, run: omnirelay mesh peers list");
     }
 
     // Existing plans
@@ -67,7 +69,7 @@ final class RebalanceErrors {
     static ErrorDetail nothingToRollBack(RebalancePlan plan) {
         return Errors.precondition(
                 "rebalance plan " + plan.getId() + " has moved nothing, so it cannot be rolled back",
-                "Cancel it instead.");
+                plan.hasEndedAt() ? "No action is needed." : "Cancel it instead.");
     }
 
     private static String stateName(RebalancePlan plan) {

@@ -113,7 +113,7 @@ public final class RebalanceStatuses {
                     status,
                     RebalanceState.REBALANCE_STATE_FAILED,
                     (status.getUnownedShards() + evictedShardCount)
-                            + " shards need another owner, and no node can take them");
+                            + " shards need another owner, and no node can take them; add or uncordon a peer or worker");
         } else if (plan != null && Plans.isOpen(plan)) {
             summarizeOpenPlan(status, plan);
         } else if (evictedShardCount + status.getMovingShards() > 0) {

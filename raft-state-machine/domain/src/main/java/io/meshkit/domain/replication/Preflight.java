@@ -150,7 +150,7 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
             case REGION_ROLE_INVALIDATED ->
                 failed(
                         "role",
-                        region + " is invalidated by an earlier failover",
+                        region + " is invalidated: it has not rejoined replication since an earlier failover",
                         "First run: omnirelay mesh replication rejoin " + region);
             case REGION_ROLE_PRIMARY, REGION_ROLE_UNSPECIFIED, UNRECOGNIZED ->
                 failed("role", region + " is not a follower", "To see the current roles, run: " + STATUS_COMMAND);
@@ -183,8 +183,9 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 ? passed("lag", finding)
                 : failed(
                         "lag",
-                        finding,
-                        "Wait until it has caught up. The limit is the maximum write pause, or the maximum"
+ target.getRegion() + " is " + formatSeconds(Times.ms(target.getLag())) + " ("
+ + target.getLagRecords() + " records) behind the primary, but the limit is " + formatSeconds(maxMs),
+ "Wait until it has caught up. The limit is the maximum write pause, or the maximum"
                                 + " lag in the clusters' failover policies if that is lower.");
     }
 

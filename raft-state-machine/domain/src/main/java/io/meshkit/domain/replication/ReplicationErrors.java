@@ -73,7 +73,8 @@ final class ReplicationErrors {
                 ErrorCode.ALREADY_EXISTS,
                 "quorum " + existingRegion.getQuorumId() + " is already registered as region "
                         + existingRegion.getName(),
-                "Each region needs its own name and its own quorum. Choose others, or remove that region first.");
+                "Regions cannot share a name or a quorum. Use a new name and another quorum, or first remove region "
+ + existingRegion.getName() + ".");
     }
 
     static ErrorDetail tooManyRegions(int max) {

@@ -161,7 +161,7 @@ public final class ResolvedService {
                     + (service.getTransport().isEmpty() ? "grpc, http2, http, https or tcp" : service.getTransport())
                     + " endpoint");
         }
-        return address.kind() == HostPort.Kind.UNUSABLE ? badAddress("address cannot be called") : null;
+        return address.kind() == HostPort.Kind.UNUSABLE ? badAddress("address is malformed or a wildcard") : null;
     }
 
     private static Exclusion badAddress(String reason) {

@@ -14,7 +14,7 @@ final class ServiceErrors {
     // Names
 
     static ErrorDetail reservedName(String field, String name) {
-        return Errors.invalid(field, "xDS reserves the name " + Check.quote(name), "Choose another name.");
+        return Errors.invalid(field, "the name " + Check.quote(name) + " is reserved by Envoy's discovery protocol (xDS)", "Choose another name.");
     }
 
     static ErrorDetail invalidSubsetName(String field, String name) {
@@ -38,8 +38,8 @@ final class ServiceErrors {
         return Errors.invalid(
                 "service.roles",
                 service.getRole().isEmpty()
-                        ? "a list of roles requires a label selector"
-                        : "a list of roles cannot be combined with a single role",
+                        ? "a service with a list of roles requires a label selector"
+                        : "a service cannot have both a list of roles and a single role",
                 "Specify either roles with a label selector, or a single role.");
     }
 
@@ -62,7 +62,7 @@ final class ServiceErrors {
     static ErrorDetail noWeightedSubset() {
         return Errors.invalid(
                 "service.subsets",
-                "no subset has a weight, so none would get calls",
+                "no subset of the service has a weight, so none would receive traffic",
                 "Give at least one subset a weight above 0.");
     }
 

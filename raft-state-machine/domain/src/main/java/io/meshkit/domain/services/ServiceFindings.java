@@ -157,7 +157,7 @@ public final class ServiceFindings {
         addFor(
                 servingPeerIds(instance -> !instance.hasIp()),
                 SERVICE_FINDING_KIND_BAD_ADDRESS,
-                "only in SRV records, as xDS and A records need an IP address");
+                "peers that appear only in SRV records, as xDS and A records need an IP address");
     }
 
     private void checkSubsets() {

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Some texts here become replicated data, and must keep the wording listed in {@code stored-texts.txt}.
  */
 public final class OwnerEligibility {
+    private static final String NOT_REGISTERED = "is no registered peer";
+    private static final String WORKER_RETIRING = "has a worker that retires";
+
     private final StoreView view;
     private final String namespace;
     private final @Nullable RebalancePolicy policy;
@@ -59,6 +62,14 @@ public final class OwnerEligibility {
         this.view = view;
         this.namespace = namespace;
         this.policy = REBALANCE_POLICY.get(view, REBALANCE_POLICY.ref(namespace));
+    }
+
+    /** Rewords a refusal for an error message. Plans store the original, which therefore cannot change. */
+    public static String explain(String refusal) {
+        if (refusal.equals(NOT_REGISTERED)) {
+            return "is not registered";
+        }
+        return refusal.equals(WORKER_RETIRING) ? "has a worker that is shutting down" : refusal;
     }
 
     /** Returns the namespace's policy, or null. */
@@ -125,7 +136,7 @@ public final class OwnerEligibility {
     private Eligibility computeEligibility(String nodeId) {
         Peer peer = PEER.get(view, PEER.ref(nodeId));
         if (peer == null) {
-            return Eligibility.evicted("is no registered peer");
+            return Eligibility.evicted(NOT_REGISTERED);
         }
         if (peer.getStatus() == PeerStatus.PEER_STATUS_LEFT) {
             return Eligibility.evicted("has left");
@@ -139,7 +150,7 @@ public final class OwnerEligibility {
                 return Eligibility.evicted("has no worker for the namespace");
             }
             if (worker.getRetiring()) {
-                return Eligibility.evicted("has a worker that retires");
+                return Eligibility.evicted(WORKER_RETIRING);
             }
         }
         return eligibilityByAdminState(peer);

@@ -143,6 +143,6 @@ final class ShardErrors {
             return "does not exist";
         }
         long epoch = shard.getHolder().getEpoch();
-        return epoch == 0 ? "is not held by any worker" : "is held under epoch " + epoch;
+        return epoch == 0 ? "is not held by any worker" : "is now held with fencing token " + epoch;
     }
 }

@@ -13,6 +13,7 @@ import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
@@ -220,7 +221,7 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
     private static ErrorDetail tooLarge(long bytesMax) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the transaction's old and new records exceed the limit of " + bytesMax + " bytes",
+                "the transaction's old and new records exceed the limit of " + Quantities.formatBytes(bytesMax),
                 "Split the transaction.");
     }
 

@@ -11,6 +11,7 @@ import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -146,8 +147,8 @@ public final class StorageCharges {
         }
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the records of " + context.principal() + " would take " + total + " bytes, and the limit is "
-                        + limits.recordBytesMax(),
+                "the records of " + context.principal() + " would take " + Quantities.formatBytes(total)
+ + ", which exceeds its limit of " + Quantities.formatBytes(limits.recordBytesMax()),
                 "Delete or shrink some of them, or have an administrator raise"
                         + " limits.principal-record-bytes-max.");
     }
@@ -165,9 +166,9 @@ public final class StorageCharges {
         }
         return RegistryException.detail(
                         ErrorCode.OVERLOADED,
-                        context.principal() + " has recently added " + usage
-                                + " bytes to the journal, this change needs " + entryBytes + " more, and the limit is "
-                                + limits.journalBytesPerHour() + " per hour",
+                        context.principal() + " has reached its write limit of " + Quantities.formatBytes(limits.journalBytesPerHour())
+ + " per hour: its recent changes take " + Quantities.formatBytes(usage)
+ + ", and this one needs " + Quantities.formatBytes(entryBytes),
                         "Change records less often, or have an administrator raise"
                                 + " limits.principal-journal-bytes-per-hour.")
                 .setRetryDelay(Times.duration(RETRY_SLACK_MS + journal.msToDrain(usage + entryBytes - bytesMax)))

@@ -178,8 +178,8 @@ public final class Errors {
     static ErrorDetail durationOutOfRange(String field, long ms, long minMs, long maxMs) {
         return invalid(
                 field,
-                field + " is " + ms + " ms, which is out of range",
-                "Specify a duration from " + minMs + " to " + maxMs + " ms.");
+                field + " is " + Quantities.formatMs(ms) + ", which is out of range",
+                "Specify a duration from " + Quantities.formatMs(minMs) + " to " + Quantities.formatMs(maxMs) + ".");
     }
 
     static ErrorDetail missingEnumValue(String field, ProtocolMessageEnum value) {

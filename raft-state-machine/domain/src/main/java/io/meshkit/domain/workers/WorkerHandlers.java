@@ -13,6 +13,7 @@ import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.placement.PlacementLabels;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.OwnerSource;
@@ -110,8 +111,8 @@ public final class WorkerHandlers {
                     "Another process is registered under this peer id, with lease "
                             + current.getLease().getId()
                             + ". If it has stopped, retry after its lease expires in at most "
-                            + Times.ms(current.getLease().getTtl())
-                            + " ms. Otherwise, give each process its own peer id."));
+                            + Quantities.formatMs(Times.ms(current.getLease().getTtl()))
+ + ". Otherwise, give each process its own peer id."));
         }
         if (!PeerKind.PEER.exists(context.view(), PeerKind.PEER.ref(requestedWorker.getNodeId()))) {
             return Decision.refuse(Errors.missingReference(

@@ -118,7 +118,7 @@ class StorageChargesTest {
 
         assertThat(error.getCode()).isEqualTo("LIMIT_EXCEEDED");
         assertThat(error.getMessage())
-                .matches("the records of shop would take 12\\d{5} bytes, and the limit is " + MIB);
+                .isEqualTo("the records of shop would take 1.2 MiB, which exceeds its limit of 1 MiB");
         assertThat(registry.mutate(SHOP, Registry.with(peer("dry", 50), options -> options.setDryRun(true)))
                         .code())
                 .isEqualTo(ErrorCode.LIMIT_EXCEEDED);
@@ -183,7 +183,7 @@ class StorageChargesTest {
         ErrorDetail error = registry.mutate(SHOP, request).error();
 
         assertThat(error.getCode()).isEqualTo("OVERLOADED");
-        assertThat(error.getMessage()).contains("shop has recently added", MIB + " per hour");
+        assertThat(error.getMessage()).contains("shop has reached its write limit of 1 MiB per hour");
         ok(PAY, peer("p", 50));
         registry.nowMs += Times.ms(error.getRetryDelay()) - 5_000;
         assertThat(registry.mutate(SHOP, request).code()).isEqualTo(ErrorCode.OVERLOADED);
@@ -266,7 +266,7 @@ class StorageChargesTest {
                                 .putAllLabels(labels)
                                 .build())
                         .getMessage())
-                .contains("the limit is 131072");
+                .contains("the limit is 128 KiB");
         ok(
                 SHOP,
                 Make.campaign("old", "c0", true).toBuilder()

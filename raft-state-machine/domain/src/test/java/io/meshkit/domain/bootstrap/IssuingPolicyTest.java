@@ -190,12 +190,12 @@ class IssuingPolicyTest {
                 .setCertificateLifetimeMax(Times.duration(2 * HOUR_MS)));
         policy(named("widest").addRoles("worker"));
 
-        refused(issue(token().setTtl(Times.duration(120_001))), ErrorCode.LIMIT_EXCEEDED, "allow at most 120000 ms");
+        refused(issue(token().setTtl(Times.duration(120_001))), ErrorCode.LIMIT_EXCEEDED, "allow at most 2m for");
         refused(issue(token().setUsesMax(4)), ErrorCode.LIMIT_EXCEEDED, "allow at most 3");
         refused(
                 issue(token().setCertificateLifetimeMax(Times.duration(2 * HOUR_MS + 1))),
                 ErrorCode.LIMIT_EXCEEDED,
-                "allow at most 7200000 ms");
+                "allow at most 2h for");
         issued(token().setTtl(Times.duration(120_000))
                 .setUsesMax(3)
                 .setCertificateLifetimeMax(Times.duration(2 * HOUR_MS)));
@@ -212,7 +212,7 @@ class IssuingPolicyTest {
         refused(
                 join(token, JoinRequest.newBuilder().setLifetime(Times.duration(HOUR_MS + 1))),
                 ErrorCode.LIMIT_EXCEEDED,
-                "the issuing policies allow at most 3600000 ms");
+                "the issuing policies allow at most 1h for");
         WorkloadCertificate made = join(token, JoinRequest.newBuilder()).record("certificate");
         assertThat(lifetimeMs(made)).isEqualTo(HOUR_MS);
         policy(named("p").addRoles("worker"));

@@ -229,7 +229,7 @@ class JoinTest {
         refused(
                 join("j-1", asking(GW1).setLifetime(Times.duration(120_001))),
                 ErrorCode.LIMIT_EXCEEDED,
-                "the join token allows at most 120000");
+                "the join token allows at most 2m");
         refused(join("j-1", asking(GW1).setLifetime(Times.duration(59_999))), ErrorCode.INVALID_REQUEST, "lifetime");
         WorkloadCertificate made =
                 join("j-1", asking(GW1).setLifetime(Times.duration(60_000))).record("certificate");

@@ -165,7 +165,7 @@ class RenewCertificateTest {
                         holder(old),
                         asking().setLifetime(Times.duration(dayMs + 1)).build()),
                 ErrorCode.LIMIT_EXCEEDED,
-                "the certificate's join token allowed at most " + dayMs);
+                "the certificate's join token allowed at most 1d");
         refused(
                 registry.mutate(
                         holder(old),

@@ -122,7 +122,7 @@ class FailoverTest {
         PromoteRegionRequest.Builder behind = mesh.promotion("eu", "us");
         behind.getObservedBuilderList()
                 .forEach(status -> status.setLagRecords(900).setLag(Times.duration(5_100)));
-        String found = "us is behind by 900 records, 5.1 s of 5.0 s allowed";
+        String found = "us is 5.1 s (900 records) behind the primary, but the limit is 5.0 s";
 
         var preview = (ReplicationMutationResponse)
                 mesh.accept("eu", Registry.with(behind.build(), options -> options.setDryRun(true)))
