@@ -125,7 +125,7 @@ public final class DenialRecorder implements AutoCloseable {
         unrecordedCounter.inc(attemptCount);
         LOG.warn(
                 "Failed to record {} denied attempts in the audit history: {}. The calls were denied, but"
-                        + " the history will not show them",
+                        + " the history will not show them. No action is needed unless this repeats",
                 attemptCount,
                 reason);
     }

@@ -80,8 +80,10 @@ public final class RegionAuthorities implements AuthenticationProvider {
                         .generateCertificate(storedCa.getCertificate().newInput()));
             } catch (CertificateException e) {
                 LOG.warn(
-                        "Ignoring a workload CA of quorum {}, because its certificate cannot be parsed:"
-                                + " {}. Clients with certificates from that CA cannot authenticate in this region",
+                        "Ignoring a workload CA copied from another region (quorum {}), because its"
+                                + " certificate cannot be parsed:"
+                                + " {}. Clients with certificates from that CA cannot authenticate in this region."
+                                + " Give them a credential of this region, and report this as a bug",
                         storedCa.getQuorumId(),
                         e.getMessage());
             }

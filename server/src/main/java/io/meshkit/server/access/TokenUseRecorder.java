@@ -50,7 +50,8 @@ public final class TokenUseRecorder implements AutoCloseable {
                 if (outcome.hasRejection()) {
                     LOG.warn(
                             "Failed to record the usage of {} tokens: {}. The tokens still work, but"
-                                    + " their last-use times may be out of date",
+                                    + " their last-use times may be out of date. No action is needed unless"
+                                    + " this repeats",
                             batch.uses().size(),
                             outcome.getRejection().getMessage());
                 }

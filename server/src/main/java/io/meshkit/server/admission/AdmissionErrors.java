@@ -47,7 +47,7 @@ final class AdmissionErrors {
     static RegistryException responseTooLarge(long bytesMax, String hint) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the response would exceed " + bytesMax + " bytes",
+                "the response would exceed " + (bytesMax < (1 << 20) ? bytesMax + " bytes" : (bytesMax >> 20) + " MiB"),
                 hint + " Alternatively, raise admission.unsent-bytes-max.");
     }
 

@@ -70,13 +70,15 @@ final class ConfigErrors {
     }
 
     static String missingVariable(String location, String name, String explanation) {
-        return location + ": $" + name + " is required: " + explanation;
+        return location + ": the required variable $" + name + " has no value"
+                + (explanation.isEmpty() ? "" : " (" + explanation + ")")
+                + "; set it in the environment or earlier in this file";
     }
 
     // Node and members
 
     static String invalidClusterId(String text) {
-        return "cluster.id: '" + text + "' is not a UUID";
+        return "cluster.id: '" + text + "' is not a UUID; use the quorum's id, or run uuidgen for a new quorum";
     }
 
     static String invalidOrigin(String origin) {
@@ -99,7 +101,7 @@ final class ConfigErrors {
     }
 
     static String nodeNotListed(String node, Collection<String> members) {
-        return "node.id: " + node + " is not in members " + members;
+        return "node.id: " + node + " is not in members " + members + "; add it there, or correct node.id";
     }
 
     static String portsMismatch(String node) {

@@ -52,8 +52,8 @@ final class DiscoveryErrors {
     static RegistryException peersTooLarge(long bytesMax) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "cannot list the Prometheus targets: the peer records of the requested services exceed " + bytesMax
-                        + " bytes in total",
+                "cannot list the Prometheus targets: the peer records of the requested services exceed "
+                        + (bytesMax >> 20) + " MiB in total",
                 FEWER_SERVICES_HINT);
     }
 }

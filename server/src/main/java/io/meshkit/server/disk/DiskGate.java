@@ -4,7 +4,6 @@ import com.codahale.metrics.Counter;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Command;
-import java.util.Locale;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,12 +92,12 @@ public final class DiskGate {
     }
 
     private String describeShortage() {
-        return String.format(
-                Locale.ROOT,
-                "%d bytes free, less than storage.free-bytes-min %d plus %d for compactions",
-                freeBytes,
-                freeBytesMin.getAsLong(),
-                compactionBytes);
+        return formatSize(freeBytes) + " free, less than storage.free-bytes-min ("
+                + formatSize(freeBytesMin.getAsLong()) + ") plus " + formatSize(compactionBytes) + " for compactions";
+    }
+
+    private static String formatSize(long bytes) {
+        return bytes < (1 << 20) ? bytes + " bytes" : (bytes >> 20) + " MiB";
     }
 
     /** Returns the bytes reserved for compactions, in addition to the configured minimum. */

@@ -20,6 +20,7 @@ import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.RegistryRecord;
 import java.time.InstantSource;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -229,11 +230,12 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
             }
             faultInjected = true;
             LOG.warn(
-                    "Chaos experiment {}, started by {}, is injecting a fault into this node for {} ms: {}",
+                    "Chaos experiment {}, started by {}, is injecting a fault into this node for {} s: {}."
+                            + " To end it early, run: omnirelay mesh experiments stop",
                     experiment.getNumber(),
                     experiment.getStartedBy(),
-                    faultDeadline.remainingMs(),
-                    plan.getFault());
+                    Math.ceilDiv(faultDeadline.remainingMs(), 1_000),
+                    plan.getFault().name().replace("EXPERIMENT_FAULT_", "").toLowerCase(Locale.ROOT));
             activeFault.begin(experiment, faultDeadline.remainingMs());
             if (action.begin()) {
                 activeFault.countEffect();

@@ -114,8 +114,9 @@ final class CheckpointReceiver {
         long freeBytes = directory.toFile().getUsableSpace();
         check(
                 freeBytes - bytes >= freeBytesMin,
-                "not enough disk space: " + freeBytes + " bytes are free, " + bytes
-                        + " more must be received, and storage.free-bytes-min " + freeBytesMin + " must stay free");
+                "not enough disk space: " + (freeBytes >> 20) + " MiB are free, " + Math.ceilDiv(bytes, 1 << 20)
+                        + " MiB must still be received, and " + (freeBytesMin >> 20)
+                        + " MiB must stay free (storage.free-bytes-min)");
     }
 
     private void writeData(ByteBuffer data) throws IOException {

@@ -105,7 +105,9 @@ final class ExpiryGuard {
                     next.isEngaged()
                             ? "Lease expiry is paused: "
                                     + HoldTexts.describe("overdue peers", next.untilMs(), next.reason())
-                            : "Lease expiry has resumed: the mass-expiry guard is no longer engaged");
+                                    + ". For details, run: omnirelay mesh leases status"
+                            : "Lease expiry has resumed: the mass-expiry guard is no longer engaged."
+                                    + " No action is needed");
         }
         status = next;
     }

@@ -22,8 +22,8 @@ public final class CompositeServerHook implements ServerHook {
                 call.accept(hook);
             } catch (RuntimeException e) {
                 log().warn(
-                                "A server lifecycle hook failed, so a service manager such as systemd may have"
-                                        + " missed a change of this node's state; the node continues",
+                                "Failed to report this node's state to systemd. The node keeps running, but"
+                                        + " systemd may time out and restart it. Report this as a bug",
                                 e);
             }
         }

@@ -80,7 +80,8 @@ public final class LivenessReporter implements AutoCloseable {
                     alive = false;
                     LOG.error(
                             "This node failed its liveness check and has stopped notifying the service"
-                                    + " manager's watchdog, which may restart it",
+                                    + " manager's watchdog, which may restart it. Check its disk, and restart"
+                                    + " it yourself if it does not recover",
                             e);
                 }
             }

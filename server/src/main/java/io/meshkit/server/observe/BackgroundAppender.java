@@ -72,7 +72,8 @@ final class BackgroundAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
         event.setLoggerName(BackgroundAppender.class.getName());
         event.setLevel(Level.WARN);
         event.setMDCPropertyMap(Map.of());
-        event.setMessage("Dropped " + count + " log lines, because the log could not be written in time");
+        event.setMessage("Dropped " + count + " log lines, because the log could not be written in time."
+                + " If this repeats, check for a slow disk or blocked console output");
         return event;
     }
 

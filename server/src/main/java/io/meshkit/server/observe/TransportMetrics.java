@@ -67,8 +67,22 @@ public final class TransportMetrics implements TransportEvents {
         long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
         if (lastLoggedSecond.getAndSet(second) != second) {
             // Log at most one refusal per second, so that a flood cannot fill the disk. The counter includes all.
-            LOG.warn("Refused a connection from {}: {}: {}", remote, reason.label(), detail);
+            LOG.warn("Refused a connection from {} ({}): {}. {}", remote, reason.label(), detail, advice(reason));
         }
+    }
+
+    private static String advice(Refusal reason) {
+        return switch (reason) {
+            case TOO_MANY -> "Check for a client that leaks connections, or raise that limit";
+            case TIMEOUT -> "If this repeats, check the network and the CPU load of both hosts";
+            case NOT_TLS -> "Configure the client to use TLS (https://)";
+            case TLS_VERSION -> "Configure the client to use TLS 1.3";
+            case NO_CERTIFICATE -> "Configure the client to present a certificate";
+            case EXPIRED_CERTIFICATE -> "Renew the client's certificate, or correct this node's clock if it is wrong";
+            case UNKNOWN_CA, BAD_CERTIFICATE -> "Give the client a valid certificate from a CA in tls.client.ca";
+            case DISTRUSTED -> "Check the client's CA file, and the host names and expiry of this node's certificate";
+            case HANDSHAKE -> "If this repeats, check the client's log";
+        };
     }
 
     @Override

@@ -30,9 +30,11 @@ final class PolicyErrors {
                 .collect(Collectors.joining(" | "));
         return RegistryException.detail(
                         ErrorCode.INVALID_REQUEST,
-                        "the transport policy would have " + count + (count == 1 ? " violation: " : " violations: ")
+                        "the change was refused, because the resulting transport policy has " + count
+                                + (count == 1 ? " violation: " : " violations: ")
                                 + listedViolations + (count > LISTED_VIOLATIONS_MAX ? " | and more" : ""),
-                        "For the rules, see docs/reference/transport.md")
+                        "Correct each violation and retry. The rule names in parentheses are explained in"
+                                + " docs/reference/transport.md#rules")
                 .setField("patch")
                 .build();
     }

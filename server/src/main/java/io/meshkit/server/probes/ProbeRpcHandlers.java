@@ -62,10 +62,13 @@ public record ProbeRpcHandlers(ProbeScheduler scheduler) {
             if (result.getChanged()) {
                 LOG.atLevel(result.getOk() ? Level.INFO : Level.WARN)
                         .log(
-                                "Probe {} {}: {}",
+                                "Probe {} {}: {}. For its recent results, run: omnirelay mesh probes history {}"
+                                        + " --node {}",
                                 result.getProbe(),
                                 result.getOk() ? "is healthy again" : "is failing",
-                                result.getMessage());
+                                result.getMessage(),
+                                result.getProbe(),
+                                result.getSource());
             }
         });
         scheduler.latest().forEach(recordIfNewest);

@@ -69,7 +69,8 @@ public final class ConfigCheck {
     private static void checkPorts(ServerConfig config, List<String> problems, List<String> notices) {
         ServerConfig.Listen listen = config.listen();
         if (!isFree(listen.host(), ANY_FREE_PORT)) {
-            problems.add("listen.host: " + listen.host() + " is not an address of this machine");
+            problems.add("listen.host: " + listen.host() + " is not an address of this machine;"
+                    + " use one of its addresses, or 0.0.0.0 for all");
             return;
         }
         checkPort("listen.https-port", listen.host(), listen.httpsPort(), notices);

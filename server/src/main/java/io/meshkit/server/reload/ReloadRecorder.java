@@ -60,7 +60,7 @@ record ReloadRecorder(String node, DenialRecorder.CommandSubmitter commandSubmit
         }
         LOG.warn(
                 "Failed to record the settings reload in the audit history: {}. Only the audit entry may"
-                        + " be missing; the reload itself is not affected",
+                        + " be missing; the reload itself is not affected, and need not be repeated",
                 failureReason);
     }
 

@@ -138,7 +138,8 @@ public final class Reloader implements AutoCloseable {
         if (reload.refused()) {
             refusedCount++;
             LOG.error(
-                    "Failed to reload the settings; the previous ones stay in use: {}",
+                    "Failed to reload the settings; the previous ones stay in use: {}. Correct the"
+                            + " configuration before this node restarts",
                     String.join("; ", reload.problems()));
         } else {
             appliedCount++;

@@ -103,10 +103,11 @@ public final class LeaderReports {
                 .setOmitted(matchingReports.size() - response.getRowsCount());
         if (Math.abs(clock.millis() - leaderTerm.startMs()) < ReportStore.INTERVAL_MS) {
             summary.addWarnings("Instances may be missing, because the leader was elected less than "
-                    + ReportStore.INTERVAL_MS / 1_000 + " s ago.");
+                    + ReportStore.INTERVAL_MS / 1_000 + " s ago. Retry after that time.");
         }
         if (documentReports.isIncomplete()) {
-            summary.addWarnings("Instances may be missing, because the memory for reports is used up.");
+            summary.addWarnings("Instances may be missing, because the leader has reached its memory"
+                    + " limit for tracking which config versions they have applied.");
         }
         return response.setSummary(summary).build();
     }

@@ -152,7 +152,8 @@ public final class ServiceBinder {
             var error = Waits.asRegistryException(e);
             if (error.getCause() != null) {
                 LOG.error(
-                        "RPC {} failed: {}. The client received this error; the cause follows",
+                        "RPC {} failed: {}. The client received this error. If this repeats,"
+                                + " check the cause below, and run: omnirelay doctor",
                         rpc.name(),
                         error.getMessage(),
                         error);

@@ -92,7 +92,8 @@ public final class FailoverController {
         sleepMs = Math.max(INTERVAL_MS, SLEEP_FACTOR * elapsedMs(startNanos));
         findings.blocked().forEach((id, reason) -> {
             if (!reason.equals(blocked.get(id))) {
-                LOG.warn("Cluster {} has no healthy peer, and cannot fail over automatically: {}", id, reason);
+                LOG.warn("Cluster {} has no healthy peer, and cannot fail over automatically: {}."
+                        + " Restore its peers, or fail over by hand: see docs/operations/cluster-failover.md", id, reason);
             }
         });
         blocked = findings.blocked();
@@ -123,7 +124,8 @@ public final class FailoverController {
         } else {
             failovers.inc();
             LOG.warn(
-                    "Cluster {} failed over to {}: {}",
+                    "Cluster {} failed over to {}: {}. It does not fail back by itself; once it is repaired,"
+                            + " see \"After a failover\" in docs/operations/cluster-failover.md",
                     request.getId(),
                     request.getTargetId(),
                     request.getOptions().getReason());

@@ -148,7 +148,8 @@ public final class WatchRpcHandlers {
                 RegistryException error = Waits.asRegistryException(e);
                 if (error.getCause() != null) {
                     LOG.error(
-                            "Failed to start a watch: {}. The client received this error; the cause" + " follows",
+                            "Failed to start a watch: {}. The client received this error. If this repeats,"
+                                    + " check the cause below, and run: omnirelay doctor",
                             error.getMessage(),
                             error);
                 }

@@ -137,10 +137,10 @@ final class ClientEndpoints implements AutoCloseable {
         Duration shutdownTimeout = Duration.ofMillis(shutdownTimeoutMs.getAsLong());
         if (!server.shutdown(shutdownTimeout)) {
             LOG.warn(
-                    "Cancelled the calls that were still running after the shutdown timeout of {} ms;"
+                    "Cancelled the calls that were still running after the shutdown timeout of {} s;"
                             + " their clients must retry on another node. To wait longer, raise"
                             + " limits.shutdown-timeout-ms",
-                    shutdownTimeout.toMillis());
+                    shutdownTimeout.toMillis() / 1_000.0);
         }
     }
 }

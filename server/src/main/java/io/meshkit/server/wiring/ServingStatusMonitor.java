@@ -80,10 +80,10 @@ final class ServingStatusMonitor implements AutoCloseable {
         server.health().setStatus(HealthChecks.SERVICE, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
         if (partitioned && !wasPartitioned) {
             LOG.warn(
-                    "No leader has been known for {} ms; draining client connections so that clients move"
+                    "No leader has been known for {} s; draining client connections so that clients move"
                             + " to another node. Check that a majority of the members are running, and that this"
                             + " node can reach them",
-                    partitionedAfterMs);
+                    partitionedAfterMs / 1_000.0);
             // Send GOAWAY on every connection.
             server.drainConnections(session -> true);
         }

@@ -48,7 +48,7 @@ class DiskGateTest {
         assertThat(failure.code().retryable()).isTrue();
         assertThat(failure.detail().getApplied()).isEqualTo(Applied.APPLIED_NO);
         assertThat(failure.detail().hasRetryDelay()).isTrue();
-        assertThat(failure.getMessage()).contains("node-1", "999", "storage.free-bytes-min 1000");
+        assertThat(failure.getMessage()).contains("node-1", "999", "storage.free-bytes-min (1000 bytes)");
         assertThat(refusal(Command.newBuilder()
                         .setTransact(TransactRequest.getDefaultInstance())
                         .build()))

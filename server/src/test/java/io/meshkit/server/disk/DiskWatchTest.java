@@ -121,7 +121,7 @@ class DiskWatchTest {
 
         lookOfThree();
 
-        assertThat(refusal().getMessage()).contains("5000 bytes free", "4001 for compactions");
+        assertThat(refusal().getMessage()).contains("5000 bytes free", "4001 bytes for compactions");
     }
 
     @Test

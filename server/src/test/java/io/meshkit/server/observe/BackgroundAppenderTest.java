@@ -46,6 +46,7 @@ class BackgroundAppenderTest {
         assertThat(written)
                 .hasSize(BackgroundAppender.QUEUED_MAX + 1)
                 .startsWith("line 0", "line 1")
-                .endsWith("Dropped 7 log lines, because the log could not be written in time");
+                .endsWith("Dropped 7 log lines, because the log could not be written in time."
+                        + " If this repeats, check for a slow disk or blocked console output");
     }
 }

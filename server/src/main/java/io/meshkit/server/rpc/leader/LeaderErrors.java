@@ -27,8 +27,8 @@ final class LeaderErrors {
     static ErrorDetail storedResponsesExceeded(String principal, long bytesMax, long retryMs) {
         return RegistryException.detail(
                         ErrorCode.OVERLOADED,
-                        principal + " has exceeded its hourly limit of " + bytesMax
-                                + " bytes for responses that are stored to deduplicate retries",
+                        principal + " has exceeded its hourly limit of " + (bytesMax >> 20)
+                                + " MiB for responses that are stored to deduplicate retries",
                         "Retry in the next hour, and avoid mutations that change nothing but return large responses."
                                 + " To store responses more compactly, upgrade all members, then"
                                 + " run: omnirelay quorum upgrade finalize")
