@@ -17,6 +17,7 @@ import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.internal.OverloadMessages;
+import io.omnirelay.transport.internal.ResponseErrors;
 import io.omnirelay.transport.internal.call.CallStream;
 import io.omnirelay.transport.internal.call.ClientConnection;
 import io.omnirelay.transport.internal.call.SharedPool.Claim;
@@ -317,10 +318,9 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             service.inFlight().end(clientConnection.callsInFlight());
             SessionAnswer response = answer;
             if (answer.getPayload().size() > answerBytesMax - FRAME_MARGIN) {
-                response = SessionServerCall.buildAnswer(
-                        answer.getId(),
-                        SessionErrors.responseTooLarge(answer.getPayload().size(), answerBytesMax),
-                        new Metadata());
+                StatusRuntimeException error = Errors.toGrpc(ResponseErrors.tooLarge(
+                        answer.getPayload().size(), Math.max(0, answerBytesMax - FRAME_MARGIN)));
+                response = SessionServerCall.buildAnswer(answer.getId(), error.getStatus(), error.getTrailers());
             }
             mustWaitForWrite = enqueue(response, call);
         }

@@ -42,12 +42,6 @@ final class SessionErrors {
         return Status.RESOURCE_EXHAUSTED.withDescription("the request metadata exceeds " + bytesMax + " bytes");
     }
 
-    // Clients recognize "exceeds maximum size". Otherwise they would assume overload, and that nothing was applied.
-    static Status responseTooLarge(int bytes, int bytesMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("the response of " + bytes + " bytes exceeds maximum size "
-                + bytesMax + " (the client's limit, which also counts protocol overhead)");
-    }
-
     static RegistryException tooManyCalls(int callsMax) {
         return InFlight.overloaded(
                 "more than " + callsMax + " calls are in flight on this session (limits.session-calls-max)");

@@ -474,7 +474,8 @@ public final class CallTask<Q extends Message, R extends Message>
         if (failure.detail().getApplied() != Applied.APPLIED_UNKNOWN) {
             return code.retryable();
         }
-        if (!traits.isIdempotent()) {
+        // An oversized response would be as large on every other node.
+        if (!traits.isIdempotent() || code == ErrorCode.LIMIT_EXCEEDED) {
             return false;
         }
         return code.retryable()

@@ -41,10 +41,4 @@ final class ClientSessionErrors {
                 .withDescription("failed to encode the request message")
                 .withCause(cause);
     }
-
-    // Errors.codeOf recognizes an oversized message by grpc-java's phrase "exceeds maximum size".
-    static Status responseTooLarge(int bytes, int bytesMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription(
-                "the response of " + bytes + " bytes exceeds maximum size " + bytesMax + " (the client's limit)");
-    }
 }

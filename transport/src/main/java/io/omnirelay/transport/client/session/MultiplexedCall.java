@@ -15,9 +15,12 @@ import io.grpc.StatusRuntimeException;
 import io.omnirelay.session.v1.SessionAnswer;
 import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionHeader;
+import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.internal.ResponseErrors;
 import io.omnirelay.transport.session.SessionMetadata;
 import io.omnirelay.transport.session.SessionPayload;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -274,8 +277,10 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
         }
         Integer sizeLimit = options.getMaxInboundMessageSize();
         if (sizeLimit != null && sessionResponse.getPayload().size() > sizeLimit) {
-            status = ClientSessionErrors.responseTooLarge(
-                    sessionResponse.getPayload().size(), sizeLimit);
+            StatusRuntimeException error = Errors.toGrpc(
+                    ResponseErrors.tooLarge(sessionResponse.getPayload().size(), sizeLimit));
+            status = error.getStatus();
+            trailers.merge(Objects.requireNonNull(error.getTrailers()));
         }
         if (status.isOk()) {
             // The call's response headers are those of the session's stream plus its own.
