@@ -211,7 +211,7 @@ final class Listing {
         // Whether a peer is down is taken from its record alone, which has the checks that explain it.
         if (!countsAsAlive(peer, endpoint)
                 || isDown(endpoint)
-                || (isFromConsulApi && ADDRESS_REASON.matcher(reason).matches())) {
+                || (isFromConsulApi && isExcludedOnlyByAddress(endpoint))) {
             return "";
         }
         if (!reason.isEmpty()) {
@@ -221,6 +221,18 @@ final class Listing {
             return "its subset has the weight 0";
         }
         return endpoint.getPriority() > 0 ? "other instances have a higher priority" : "";
+    }
+
+    /** The registry excludes a live, active peer only because of its subset, its cluster or its address. */
+    private boolean isExcludedOnlyByAddress(ServiceEndpoint endpoint) {
+        boolean isInNoSubset = resolution.getService().getSubsetsCount() > 0
+                && endpoint.getSubset().isEmpty();
+        if (endpoint.getLeftOut().isEmpty() || isInNoSubset) {
+            return false;
+        }
+        // For a peer in a cluster, released servers tell a drained cluster from a bad address only in the text.
+        return endpoint.getClusterId().isEmpty()
+                || ADDRESS_REASON.matcher(endpoint.getLeftOut()).matches();
     }
 
     private Optional<ServiceSubset> subset(ServiceEndpoint endpoint) {
