@@ -50,6 +50,21 @@ class HealthChecksTest {
     }
 
     @Test
+    void invalidCheck_isNotCalledAProbe() {
+        ProbeSpec check = HealthChecks.parse("tcp://127.0.0.1:1").toBuilder()
+                .setName("db")
+                .build();
+        ProbeSpec misspelled = check.toBuilder().putParams("tsl", "true").build();
+
+        assertThatThrownBy(() -> HealthChecks.withDefaults(List.of(check, check), PATIENT))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage("check 'db': two checks have this name");
+        assertThatThrownBy(() -> HealthChecks.withDefaults(List.of(misspelled), PATIENT))
+                .hasMessageStartingWith("check 'db': params.tsl is unknown")
+                .hasMessageNotContaining("probe");
+    }
+
+    @Test
     void http_passesOnlyWithA2xxStatus() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.createContext("/", exchange -> {

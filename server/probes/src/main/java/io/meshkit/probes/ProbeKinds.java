@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -47,13 +48,26 @@ public final class ProbeKinds {
      * @throws RegistryException INVALID_REQUEST for the first invalid spec
      */
     public List<ConfiguredProbe> create(List<ProbeSpec> specs) {
+        return create(specs, "probes", ProbeErrors::invalidSpec);
+    }
+
+    /**
+     * Like {@link #create(List)}, for users who know probes by another word.
+     *
+     * @param plural that word, such as "checks"
+     * @param error creates the exception from the name of an invalid spec and its problem
+     */
+    public List<ConfiguredProbe> create(
+            List<ProbeSpec> specs,
+            String plural,
+            BiFunction<String, IllegalArgumentException, RuntimeException> error) {
         Map<String, ConfiguredProbe> probesByName = new LinkedHashMap<>();
         for (ProbeSpec spec : specs) {
             try {
-                require(probesByName.size() < PROBES_MAX, "at most " + PROBES_MAX + " probes are allowed");
-                require(probesByName.put(nameOf(spec), create(spec)) == null, "two probes have this name");
+                require(probesByName.size() < PROBES_MAX, "at most " + PROBES_MAX + " " + plural + " are allowed");
+                require(probesByName.put(nameOf(spec), create(spec)) == null, "two " + plural + " have this name");
             } catch (IllegalArgumentException e) {
-                throw ProbeErrors.invalidSpec(nameOf(spec), e);
+                throw error.apply(nameOf(spec), e);
             }
         }
         return List.copyOf(probesByName.values());

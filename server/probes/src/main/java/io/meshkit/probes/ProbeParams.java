@@ -48,7 +48,7 @@ public final class ProbeParams {
         for (String key : spec.getParamsMap().keySet()) {
             if (!keysRead.contains(key)) {
                 throw new IllegalArgumentException(
-                        "params." + key + " is unknown; this kind of probe accepts " + keysRead);
+                        "params." + key + " is unknown; the kind " + spec.getKind() + " accepts " + keysRead);
             }
         }
     }

@@ -1,7 +1,6 @@
 package io.omnirelay.agent.supervise;
 
 import com.google.protobuf.util.Durations;
-import io.meshkit.api.RegistryException;
 import io.meshkit.probes.ProbeKinds;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;
@@ -84,12 +83,8 @@ public final class HealthChecks {
             }
             completedChecks.add(spec.build());
         }
-        try {
-            // Creates the probes only to validate the checks.
-            createProbes(completedChecks);
-        } catch (RegistryException e) {
-            throw new IllegalArgumentException(e.detail().getMessage(), e);
-        }
+        // Creates the probes only to validate the checks.
+        createProbes(completedChecks);
         return List.copyOf(completedChecks);
     }
 
@@ -111,6 +106,6 @@ public final class HealthChecks {
                 .withKind("udp", UdpCheck::new)
                 .withKind("h2ping", Http2PingCheck::new)
                 .withKind("command", CommandCheck::new)
-                .create(checks);
+                .create(checks, "checks", RunErrors::invalidCheck);
     }
 }

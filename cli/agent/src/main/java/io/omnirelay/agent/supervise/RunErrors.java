@@ -7,6 +7,10 @@ import io.meshkit.api.RegistryException;
 final class RunErrors {
     private RunErrors() {}
 
+    static IllegalArgumentException invalidCheck(String name, IllegalArgumentException problem) {
+        return new IllegalArgumentException("check '" + name + "': " + problem.getMessage(), problem);
+    }
+
     static RegistryException registrationRejected(String serviceId, RegistryException cause) {
         return new RegistryException(cause.detail().toBuilder()
                 .setMessage(
