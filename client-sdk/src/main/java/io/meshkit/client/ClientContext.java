@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.YAMLException;
 
@@ -128,7 +129,7 @@ public record ClientContext(
         }
         for (Object key : map.keySet()) {
             if (key == null || !allowedKeys.contains(key)) {
-                throw new IllegalArgumentException(subject + " has the unknown key " + key);
+                throw new IllegalArgumentException(subject + " has the unknown key " + key + "; expected one of " + String.join(", ", new TreeSet<>(allowedKeys)));
             }
         }
         return map;
@@ -224,7 +225,7 @@ public record ClientContext(
         try {
             return TextFiles.read(file).strip();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the token file " + file, e);
+            throw new UncheckedIOException("cannot read the token file " + file + ": " + FileErrors.reason(e), e);
         }
     }
 }

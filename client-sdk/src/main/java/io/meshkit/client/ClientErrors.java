@@ -3,6 +3,7 @@ package io.meshkit.client;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.FileErrors;
+import io.omnirelay.transport.internal.DurationText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -91,7 +92,7 @@ final class ClientErrors {
     static RegistryException certificateWriteFailed(IOException cause) {
         return RegistryException.of(
                 ErrorCode.INTERNAL,
-                "the renewed certificate cannot be written: " + cause,
+                "the renewed certificate cannot be written: " + FileErrors.describe(cause),
                 "Check that the directory is writable and has free space.",
                 cause);
     }
@@ -172,7 +173,7 @@ final class ClientErrors {
     }
 
     private static String configTimeout(String name, Duration deadline) {
-        return "config " + name + " could not be read within " + deadline.toMillis() + " ms: ";
+        return "config " + name + " could not be read within " + DurationText.of(deadline) + ": ";
     }
 
     // Leases, locks and leadership
@@ -187,7 +188,7 @@ final class ClientErrors {
     static RegistryException ttlNotPositive(Duration ttl) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "the TTL " + ttl + " is not positive",
+                "the TTL " + DurationText.of(ttl) + " is not positive",
                 "Use the TTL with which the lease was requested.");
     }
 
@@ -227,7 +228,7 @@ final class ClientErrors {
     static RegistryException leaderTaskOverdue(long seconds) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the task has not returned " + seconds + " s after its leadership term ended",
+                "the leader's task has not returned " + seconds + " s after its leadership term ended",
                 "Change the task to return when it is interrupted."
                         + " Until it returns, this process cannot resign or campaign again.");
     }
@@ -244,14 +245,14 @@ final class ClientErrors {
     static RegistryException weightOutOfRange(double weight) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "the weight " + weight + " is out of range",
+                "the worker weight " + weight + " is out of range",
                 "Use a weight from 0.001 to 1000.");
     }
 
     static RegistryException capacityOutOfRange(double capacity) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "the capacity " + capacity + " is out of range",
+                "the worker capacity " + capacity + " is out of range",
                 "Use a positive number, or 0 for no limit.");
     }
 

@@ -64,7 +64,7 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
             LOG.warn(
                     "Cannot route any key: {}. Check the namespace, or create its shards with omnirelay mesh"
                             + " shards create.",
-                    ClientErrors.noShards(namespace).getMessage());
+                    ClientErrors.noShards(namespace).detail().getMessage());
         }
         return shard.filter(Shard::hasHolder).map(this::route);
     }

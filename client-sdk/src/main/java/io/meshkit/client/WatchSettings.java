@@ -20,7 +20,7 @@ public record WatchSettings(
 
     public WatchSettings {
         if (silence.isZero() || silence.isNegative()) {
-            throw new IllegalArgumentException("silence must be positive: " + silence);
+            throw new IllegalArgumentException("the watch's silence timeout must be positive: " + silence);
         }
     }
 

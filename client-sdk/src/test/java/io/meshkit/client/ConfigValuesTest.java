@@ -179,7 +179,7 @@ class ConfigValuesTest {
                 "JSON | {\"a\":\u00a01} | special space",
                 "JSON | {“a”: 1} | straight double quotes",
                 "JSON | {} {} | line 1, column 4: there is text outside",
-                "JSON | {a: 1} | line 1, column 2: a key or a value",
+                "JSON | {a: 1} | line 1, column 2: a key or a string has no quotes",
                 "PROPERTIES | a=1;path=C:\\users | line 2"
             })
     void of_malformedText_isRefusedWithItsLine(String format, String lines, String message) {

@@ -6,6 +6,7 @@ import io.meshkit.v1.ErrorDetail.Applied;
 import io.netty.handler.codec.http.HttpVersion;
 import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.DurationText;
 import io.omnirelay.transport.internal.OverloadMessages;
 import java.time.Duration;
 import java.util.Objects;
@@ -98,7 +99,7 @@ final class HttpErrors {
         return Problem.of(
                 408,
                 ErrorCode.INVALID_REQUEST,
-                "the request " + part + " did not arrive within " + timeout.toMillis() + " ms",
+                "the request " + part + " did not arrive within " + DurationText.of(timeout),
                 "Check the network connection, and retry.");
     }
 

@@ -16,6 +16,7 @@ import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.ConnectionInfo;
+import io.omnirelay.transport.internal.DurationText;
 import io.omnirelay.transport.internal.connections.ConnectionSlot;
 import io.omnirelay.transport.tls.TlsFailures;
 import java.net.InetSocketAddress;
@@ -112,7 +113,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                             if (info == null) {
                                 reportRefusal(
                                         Refusal.TIMEOUT,
-                                        "the handshake did not complete within " + handshakeTimeout.toMillis() + " ms");
+                                        "the handshake did not complete within " + DurationText.of(handshakeTimeout));
                                 ctx.close();
                             }
                         },

@@ -171,7 +171,7 @@ public final class CertificateChecks {
         for (X509Certificate authority : trustedCas) {
             checkValidity("CA " + authority.getSubjectX500Principal().getName(), authority, now, validityProblems);
             if (authority.getBasicConstraints() < 0) {
-                problems.add(authority.getSubjectX500Principal().getName() + " is not a CA");
+                problems.add(authority.getSubjectX500Principal().getName() + " is not a CA, but is listed among the trusted CAs");
             }
         }
         // An expired or not yet valid CA is a problem only if no valid one remains.

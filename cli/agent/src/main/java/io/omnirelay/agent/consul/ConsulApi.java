@@ -145,7 +145,7 @@ public final class ConsulApi implements AutoCloseable {
         } catch (ApiException e) {
             return logIfRefused(request, e.reply());
         } catch (InterruptedException e) {
-            return Reply.text(503, "The agent is stopping.");
+            return Reply.text(503, "The agent is stopping. Retry after it has restarted.");
         } catch (RuntimeException e) {
             log.accept("internal error (HTTP 500): failed to answer " + request.method() + " " + request.path() + ": "
                     + e);

@@ -7,6 +7,7 @@ import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.PassedRequests;
 import io.omnirelay.agent.consul.http.Request;
 import io.omnirelay.internal.files.FileErrors;
+import io.omnirelay.transport.internal.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +64,8 @@ final class ConsulErrors {
         return new ApiException(
                 403,
                 "The registry rejected this agent's credential: " + reason
-                        + ". Create a new one with omnirelay mesh access grant.");
+                        + ". Have an administrator run 'omnirelay mesh access grant NAME --as service --role SERVICES"
+                        + " --context-out DIR', and restart the agent with --context DIR.");
     }
 
     static RegistryException noPermissions() {
@@ -78,11 +80,11 @@ final class ConsulErrors {
     }
 
     static ApiException otherDatacenter(String ownDatacenter) {
-        return ApiException.unsupported("This agent serves only the datacenter " + ownDatacenter + ".");
+        return ApiException.unsupported("This agent serves only the datacenter " + ownDatacenter + ". Omit the parameter dc, or call an agent in the other datacenter.");
     }
 
     static ApiException namespacesUnsupported() {
-        return ApiException.unsupported("Consul's namespaces and partitions are not supported.");
+        return ApiException.unsupported("Consul's namespaces and partitions are not supported. Omit them from the request.");
     }
 
     static ApiException invalidIndex() {
@@ -126,8 +128,8 @@ final class ConsulErrors {
     static ApiException tooStale(Duration staleness) {
         return new ApiException(
                 500,
-                "The agent's cached data has been stale for " + staleness.toMillis()
-                        + " ms, which the request's consistent or max_stale parameter does not allow."
+                "The agent's cached data has been stale for " + DurationText.of(staleness)
+                        + ", which the request's consistent or max_stale parameter does not allow."
                         + " Retry later, or omit the parameter.");
     }
 
@@ -184,7 +186,7 @@ final class ConsulErrors {
     // Services
 
     static ApiException reservedServiceId(String id) {
-        return ApiException.invalid("The id " + id + " is reserved. Use another service ID.");
+        return ApiException.invalid("The service ID " + id + " is reserved. Use another one.");
     }
 
     static ApiException sidecarUnsupported() {
@@ -208,7 +210,7 @@ final class ConsulErrors {
     }
 
     static ApiException unsupportedServiceField(String field) {
-        return ApiException.invalid("The field " + field + " is not supported.");
+        return ApiException.invalid("The field " + field + " is not supported. Remove it from the service definition.");
     }
 
     static ApiException invalidWeights() {
@@ -260,7 +262,7 @@ final class ConsulErrors {
     }
 
     static ApiException saveFailed(IOException cause) {
-        return new ApiException(500, "The agent cannot save the registration: " + FileErrors.describe(cause));
+        return new ApiException(500, "The agent cannot save the registration: " + FileErrors.describe(cause) + ". Check that its --consul-data directory is writable and has free space.");
     }
 
     // Checks

@@ -305,8 +305,8 @@ final class Registrations implements AutoCloseable {
             try {
                 files.delete(id);
             } catch (IOException e) {
-                log.accept(id + ": failed to delete the saved registration of this deregistered service; its"
-                        + " file remains: " + FileErrors.describe(e));
+                log.accept(id + ": failed to delete the saved registration of this deregistered service: "
+                        + FileErrors.describe(e) + "; check that the --consul-data directory is writable");
             }
         } else if (registration != host
                 && checks.stream().anyMatch(check -> check.isCriticalForTooLong(now))
@@ -339,7 +339,7 @@ final class Registrations implements AutoCloseable {
         try {
             var unused = change.get();
         } catch (ApiException e) {
-            log.accept(registration.id() + ": an automatic update of this registration failed: " + e.getMessage());
+            log.accept(registration.id() + ": failed to update this registration from the results of its checks: " + e.getMessage());
         }
     }
 

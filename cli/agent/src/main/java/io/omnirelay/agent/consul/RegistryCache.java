@@ -173,7 +173,7 @@ final class RegistryCache implements AutoCloseable {
             }
             if (e.code() == ErrorCode.LIMIT_EXCEEDED || e.code() == ErrorCode.OVERLOADED) {
                 // The registry has answered, so the other services are not stale.
-                log.accept("failed to resolve " + name + ", so its routing may be stale: "
+                log.accept("failed to resolve service " + name + ", so its routing may be stale: "
                         + e.detail().getMessage());
             } else if (e.code() != ErrorCode.FORBIDDEN) {
                 lostContact(e);

@@ -20,7 +20,7 @@ record Pipe(int readEnd, int writeEnd) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment ends = arena.allocate(ValueLayout.JAVA_INT, 2);
             if (Libc.call("pipe", ends.address()) != 0) {
-                throw new IOException("failed to create a pipe: too many files are open");
+                throw new IOException("failed to create a pipe: too many files are open; raise the limit (ulimit -n)");
             }
             return new Pipe(ends.getAtIndex(ValueLayout.JAVA_INT, 0), ends.getAtIndex(ValueLayout.JAVA_INT, 1));
         }

@@ -131,7 +131,7 @@ public final class CallErrors {
                         status.getDescription(), status.getCode().name());
         String hint = switch (code) {
             case DEADLINE_EXCEEDED -> TIMEOUT_HINT;
-            case LIMIT_EXCEEDED -> "Send smaller or fewer requests.";
+            case LIMIT_EXCEEDED -> "Send or request less data in one call.";
             default ->
                 status.getCode() == Status.Code.UNIMPLEMENTED
                         ? "The node probably runs a version that does not support this call. Upgrade the node."

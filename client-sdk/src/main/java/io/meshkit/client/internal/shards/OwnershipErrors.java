@@ -33,6 +33,14 @@ final class OwnershipErrors {
     }
 
     static RegistryException workStopped(String reason) {
-        return TaskErrors.leaseLost("the work on the shards has stopped, because " + reason);
+        return RegistryException.of(
+                ErrorCode.LEASE_EXPIRED,
+                "this worker has stopped serving its shards, because " + reason,
+                "The worker resumes automatically once it has a valid lease. If this repeats, check the connection to"
+                        + " the registry and the credential, and look for long pauses of this process.");
+    }
+
+    static RegistryException handlerThrew(String method, HeldShard shard, Throwable thrown) {
+        return TaskErrors.thrownBy("the application's ShardHandler." + method + "() for " + shard, thrown);
     }
 }

@@ -3,7 +3,6 @@ package io.meshkit.client.internal.shards;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.ShardSlot.Phase;
 import io.meshkit.client.internal.supervision.Supervision;
-import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardClaimOutcome;
 import io.meshkit.v1.ShardHolder;
@@ -405,7 +404,7 @@ public final class ShardSlots {
             } else {
                 long pauseNanos = slot.recordFailure(context.nanoTime());
                 eventLoop.schedule(() -> reconcile(slot), pauseNanos);
-                slot.supervision.failed(TaskErrors.thrownBy("acquired() for " + shard, thrown));
+                slot.supervision.failed(OwnershipErrors.handlerThrew("acquired", shard, thrown));
                 onHandlerStopped(slot, shard, false);
             }
             reconcile(slot);
@@ -429,7 +428,7 @@ public final class ShardSlots {
                         slot.supervision.succeeded();
                         onHandlerStopped(slot, shard, false);
                     } else {
-                        slot.supervision.failed(TaskErrors.thrownBy("released() for " + shard, thrown));
+                        slot.supervision.failed(OwnershipErrors.handlerThrew("released", shard, thrown));
                         enter(slot, Phase.DRAINING);
                         int generation = slot.generation;
                         eventLoop.schedule(
@@ -450,7 +449,7 @@ public final class ShardSlots {
         enter(slot, Phase.LOSING);
         handler.lost(shard, thrown -> {
             if (thrown != null) {
-                slot.supervision.degraded(TaskErrors.thrownBy("lost() for " + shard, thrown));
+                slot.supervision.degraded(OwnershipErrors.handlerThrew("lost", shard, thrown));
             }
             onHandlerStopped(slot, shard, true);
             reconcile(slot);

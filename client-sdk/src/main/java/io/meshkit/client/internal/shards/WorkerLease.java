@@ -229,7 +229,7 @@ public final class WorkerLease {
         stopKeepAlives();
         leaseId = 0;
         if (wasActive) {
-            supervision.failed(OwnershipErrors.workStopped("the lease has expired or was revoked"));
+            supervision.failed(OwnershipErrors.workStopped("its lease has expired or was revoked"));
             events.suspended();
         }
         events.ended();

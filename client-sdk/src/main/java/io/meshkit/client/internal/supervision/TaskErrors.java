@@ -2,6 +2,7 @@ package io.meshkit.client.internal.supervision;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.internal.DurationText;
 import java.time.Duration;
 
 /** The errors that all kinds of background task share. */
@@ -17,7 +18,7 @@ public final class TaskErrors {
 
     static RegistryException ttlOutOfRange(Duration ttl) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "the TTL " + ttl + " is out of range", "Use a TTL from 1 s to 1 day.");
+                ErrorCode.INVALID_REQUEST, "the TTL " + DurationText.of(ttl) + " is out of range", "Use a TTL from 1 s to 1 day.");
     }
 
     static RegistryException callFailed(Throwable cause) {
@@ -47,7 +48,7 @@ public final class TaskErrors {
         return RegistryException.of(
                 ErrorCode.INTERNAL,
                 code + " threw " + describe(thrown),
-                "Fix the cause, or catch the exception in " + code + ".",
+                "Fix the application's code that threw the exception; the stack trace shows where.",
                 thrown);
     }
 

@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeChannel;
+import io.omnirelay.transport.internal.DurationText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +78,7 @@ final class WatchErrors {
     static Failure nodeSilent(NodeChannel node, Duration time) {
         return localFailure(
                 ErrorCode.NO_QUORUM,
-                "node " + node.endpoint() + " sent no message on the watch stream for " + time.toMillis() + " ms",
+                "node " + node.endpoint() + " sent no message on the watch stream for " + DurationText.of(time),
                 "");
     }
 

@@ -4,6 +4,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
 import io.omnirelay.transport.grpc.wire.GrpcStatus;
+import io.omnirelay.transport.internal.DurationText;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The errors of the HTTP/3 client. */
@@ -14,11 +16,11 @@ final class Http3ClientErrors {
 
     static Http3ConnectException handshakeTimedOut(long timeoutMs) {
         return new Http3ConnectException(
-                Kind.TIMEOUT, "the handshake did not complete within " + timeoutMs + " ms", null);
+                Kind.TIMEOUT, "the handshake did not complete within " + DurationText.of(Duration.ofMillis(timeoutMs)), null);
     }
 
     static Http3ConnectException noAnswer(long timeoutMs) {
-        return new Http3ConnectException(Kind.NO_ANSWER, "no answer within " + timeoutMs + " ms", null);
+        return new Http3ConnectException(Kind.NO_ANSWER, "no answer within " + DurationText.of(Duration.ofMillis(timeoutMs)), null);
     }
 
     static Http3ConnectException connectAfterShutdown() {
@@ -52,12 +54,12 @@ final class Http3ClientErrors {
 
     static Status deadlineExceeded(long timeoutMs) {
         return Status.DEADLINE_EXCEEDED.withDescription(
-                "the call did not complete within its deadline of " + timeoutMs + " ms");
+                "the call did not complete within its deadline of " + DurationText.of(Duration.ofMillis(timeoutMs)));
     }
 
     static Status rejectedByServer() {
         return Status.UNAVAILABLE.withDescription(
-                "the server rejected the request without processing it, and may be shutting down");
+                "the server rejected the request without processing it, and may be shutting down; retry on another node");
     }
 
     static Status listenerFailed(Throwable cause) {
@@ -81,7 +83,7 @@ final class Http3ClientErrors {
 
     static Status notGrpc(int httpStatus, @Nullable CharSequence contentType) {
         return GrpcStatus.ofHttp(httpStatus)
-                .augmentDescription("expected a gRPC response, but got content type " + contentType);
+                .augmentDescription("expected a gRPC response, but got content type " + contentType + "; check the endpoint's port, and any proxy in between");
     }
 
     static Status malformedResponse(Throwable cause) {

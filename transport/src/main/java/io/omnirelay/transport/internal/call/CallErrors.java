@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.internal.DurationText;
 import io.omnirelay.transport.internal.OverloadMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,7 +77,7 @@ final class CallErrors {
     static StatusRuntimeException requestTimedOut(AbstractCall<?, ?> call, Duration timeout) {
         return Errors.toGrpc(call.error(
                         ErrorCode.INVALID_REQUEST,
-                        "the request body did not arrive within " + timeout.toMillis() + " ms",
+                        "the request body did not arrive within " + DurationText.of(timeout),
                         "Send the request message and half-close the stream right after the headers.")
                 .build());
     }

@@ -32,7 +32,7 @@ final class JsonErrors {
                     "a control character or a special space is not allowed; remove it"),
             new Token(
                     "[-+.\\p{L}\\w]++",
-                    "a key or a value is not a number, true, false or null; put it in double quotes"));
+                    "a key or a string has no quotes; put it in double quotes"));
 
     private static final Pattern ANY_TOKEN = Pattern.compile(
             TOKENS.stream().map(token -> "(" + token.regex() + ")").collect(Collectors.joining("|")), Pattern.DOTALL);

@@ -215,7 +215,7 @@ public final class YamlCheck {
             }
             NodeSize value = checkNode(depth + 1);
             if (key.isMergeKey && !value.isMergeable) {
-                recordError(position, "the merge key << must refer to mappings");
+                recordError(position, "the merge key << must refer to mappings, as in <<: *defaults");
             }
             mapping.add(value, keyChars);
         }

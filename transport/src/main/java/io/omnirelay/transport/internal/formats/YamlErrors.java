@@ -36,7 +36,7 @@ public final class YamlErrors {
             return TextLimits.positionPrefix(
                             text, Math.max(0, text.indexOf(Character.toString(readerError.getCodePoint()))))
                     + String.format(Locale.ROOT, "the control character U+%04X", readerError.getCodePoint())
-                    + " is not allowed; remove it, or convert the original file again if its encoding was mistaken";
+                    + " is not allowed; remove it, or check the file's encoding";
         }
         if (!(error instanceof MarkedYAMLException markedError)) {
             return String.valueOf(error.getMessage());

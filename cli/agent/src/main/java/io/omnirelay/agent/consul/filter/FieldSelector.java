@@ -83,7 +83,7 @@ final class FieldSelector {
                 return isText(value)
                         && pattern.matcher(new LimitedText(value.getAsString())).find();
             } catch (StackOverflowError e) {
-                throw new IllegalArgumentException("the regular expression repeats a group too often", e);
+                throw new IllegalArgumentException("the regular expression repeats a group too often; simplify it", e);
             }
         });
     }
@@ -137,7 +137,7 @@ final class FieldSelector {
         @Override
         public char charAt(int index) {
             if (++reads > READS_MAX) {
-                throw new IllegalArgumentException("the regular expression takes too long to evaluate");
+                throw new IllegalArgumentException("the regular expression takes too long to evaluate; simplify it");
             }
             return text.charAt(index);
         }
