@@ -49,10 +49,10 @@ class BackgroundTaskTest extends WatchedNodes {
         Peer peer = Peer.newBuilder().setId("a").build();
 
         assertInvalid("peer id \"\"", () -> client.register(Peer.getDefaultInstance(), TTL));
-        assertInvalid("PT0.01S", () -> client.register(peer, Duration.ofMillis(10)));
+        assertInvalid("TTL 10 ms", () -> client.register(peer, Duration.ofMillis(10)));
         assertInvalid("scope \"a b\"", () -> client.lead("a b", "me", TTL, term -> {}));
         assertInvalid("candidate id", () -> client.lead("s", "me@host", TTL, term -> {}));
-        assertInvalid("PT48H", () -> client.lead("s", "me", Duration.ofDays(2), term -> {}));
+        assertInvalid("TTL 48 h", () -> client.lead("s", "me", Duration.ofDays(2), term -> {}));
         assertInvalid("namespace", () -> client.router("a/b"));
         assertInvalid("lease id 0", () -> client.leases().keepAlive(0, TTL, System.nanoTime(), reason -> {}));
         assertInvalid(

@@ -12,7 +12,6 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.testing.Await;
-import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.session.v1.SessionAnswer;
 import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionFrame;
@@ -191,38 +190,10 @@ class SessionTest {
     }
 
     @Test
-    void responseOverTheSessionsLimit_mayHaveBeenApplied() throws Exception {
-        stream.onNext(SessionFrame.newBuilder()
-                .setSettings(SessionSettings.newBuilder().setFrameBytesMax(100_000))
-                .build());
-        stream.onNext(frame(
-                call(1, SimpleRequest.newBuilder().setResponseSize(100_001).build())));
-        SessionAnswer answer = answer();
-        Metadata trailers = new Metadata();
-        SessionMetadata.decode(answer.getTrailersList(), trailers);
-
-        assertOversizedResponse(Status.fromCodeValue(answer.getStatus())
-                .withDescription(answer.getMessage())
-                .asRuntimeException(trailers));
-    }
-
-    @Test
-    void responseOverTheCallsLimit_mayHaveBeenApplied() {
-        SessionChannel session = new SessionChannel(channel, SessionOptions.DEFAULT.withEager(true), Metadata::new);
-        var stub = InteropServiceGrpc.newBlockingStub(session);
-        SimpleRequest request =
-                SimpleRequest.newBuilder().setResponseSize(2_000).build();
-        assertThat(stub.unaryCall(request)).isNotNull();
-        Await.until(session::isOpen);
-
-        assertOversizedResponse(
-                catchThrowable(() -> stub.withMaxInboundMessageSize(1_000).unaryCall(request)));
-    }
-
-    private static void assertOversizedResponse(Throwable error) {
-        assertThat(Errors.codeOf(Status.fromThrowable(error))).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
-        assertThat(Errors.of(error).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
-        assertThat(Errors.of(error).detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
+    void oversizedResponse_isNotMistakenForOverload() {
+        assertThat(Errors.of(SessionErrors.responseTooLarge(2_000, 1_000), new Metadata())
+                        .code())
+                .isEqualTo(ErrorCode.LIMIT_EXCEEDED);
     }
 
     @Test

@@ -17,6 +17,8 @@ import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
+import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.internal.ResponseErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +77,24 @@ class CallTaskTest {
     void readSlowerThanTheAttemptTimeout_getsMoreTimeUntilItSucceeds() {
         assertThat(attemptsOfSlowRead(PeerServiceGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance()))
                 .isGreaterThan(1);
+    }
+
+    @Test
+    void oversizedResponse_mayHaveBeenApplied_andIsNotRetried() {
+        FakeCalls calls = new FakeCalls("a", "b");
+        var error = Errors.toGrpc(ResponseErrors.tooLarge(2_000, 1_000));
+        for (String node : List.of("a", "b")) {
+            calls.dialer(node).away = true;
+            calls.dialer(node).refusal = error.getStatus();
+            calls.dialer(node).trailers.merge(error.getTrailers());
+        }
+
+        var mutation = call(calls, SETTINGS);
+        calls.time.pass(SETTINGS.deadline());
+
+        assertThat(failure(mutation).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+        assertThat(failure(mutation).detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
+        assertThat(calls.attempts()).isOne();
     }
 
     @Test

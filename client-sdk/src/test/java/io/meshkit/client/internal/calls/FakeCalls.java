@@ -144,6 +144,7 @@ final class FakeCalls implements CallContext {
         /** Neither refuses nor answers. */
         boolean silent;
 
+        Metadata trailers = new Metadata();
         Duration refusesAfter = Duration.ZERO;
         Status refusal = Status.UNAVAILABLE.withCause(new ConnectException("refused"));
 
@@ -220,7 +221,7 @@ final class FakeCalls implements CallContext {
                 private void close(Status status) {
                     if (!closed) {
                         closed = true;
-                        listener.onClose(status, new Metadata());
+                        listener.onClose(status, trailers);
                     }
                 }
 
