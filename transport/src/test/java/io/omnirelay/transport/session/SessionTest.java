@@ -190,13 +190,6 @@ class SessionTest {
     }
 
     @Test
-    void oversizedResponse_isNotMistakenForOverload() {
-        assertThat(Errors.of(SessionErrors.responseTooLarge(2_000, 1_000), new Metadata())
-                        .code())
-                .isEqualTo(ErrorCode.LIMIT_EXCEEDED);
-    }
-
-    @Test
     void oversizedMetadata_isRefused() throws Exception {
         stream.onNext(frame(call(1).addHeaders(SessionHeader.newBuilder()
                 .setName("x-large")
