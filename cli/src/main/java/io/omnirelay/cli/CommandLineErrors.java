@@ -45,11 +45,11 @@ final class CommandLineErrors {
     }
 
     static ErrorDetail io(IOException error) {
-        return internal("I/O error: " + FileErrors.describe(error), DEBUG_HINT);
+        return internal("I/O error: " + FileErrors.describe(error), "Check the path, its permissions and the free disk space. " + DEBUG_HINT);
     }
 
     static ErrorDetail unexpected(Exception error) {
-        return internal("unexpected error: " + error, DEBUG_HINT);
+        return internal("unexpected error: " + error, "This may be a bug in omnirelay. " + DEBUG_HINT);
     }
 
     private static ErrorDetail internal(String message, String hint) {

@@ -75,9 +75,7 @@ final class CommonErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "the request sets fields that need feature level " + level + ", but the quorum is at a lower level",
-                "Omit the newer fields: locks (bindings); roles, anyRole, clusters and the Envoy settings"
-                        + " (services); peerRoles (rebalance policies); unhealthyFor and cooldown (clusters). Or"
-                        + " upgrade all members, and then run: omnirelay quorum upgrade finalize");
+                "Upgrade all members, and then run: omnirelay quorum upgrade finalize\nUntil then, omit a binding's locks; a service's roles, anyRole, clusters and Envoy settings; a rebalance policy's peerRoles; and a cluster's unhealthyFor and cooldown.");
     }
 
     static RegistryException levelNotReadable(String option, int level) {

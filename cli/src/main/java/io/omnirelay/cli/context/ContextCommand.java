@@ -129,7 +129,7 @@ public final class ContextCommand {
         StateDirectory.of(streams.environment()).rememberContext(file);
         streams.out().println("context " + name + ": selected");
         if (ContextResolver.resolve(NO_CONTEXT_OPTION, streams).source() == ContextResolver.Source.ENVIRONMENT) {
-            streams.note(ContextResolver.VARIABLE + " is set and takes precedence; unset it");
+            streams.note(ContextResolver.VARIABLE + " is set and takes precedence; unset it to use the selected context");
         }
         return 0;
     }

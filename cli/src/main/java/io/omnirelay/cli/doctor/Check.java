@@ -15,7 +15,7 @@ public enum Check {
     VERSION("Members should run different versions only during an upgrade."),
     REPLICATION("Only a region that follows the primary can take over from it."),
     FAILOVER("A cluster whose failover mode is automatic is expected to fail over without an operator."),
-    EXPIRY("When many leases lapse at once, the guard delays their expiry, so dead peers may get calls."),
+    EXPIRY("When many leases lapse at once, the registry delays their expiry, so dead peers may get calls."),
     RESTORE("Until a restore has finished, the registry refuses all other calls."),
     ACCESS("The registry needs at least one administrator with a valid credential."),
     ISOLATION("A limited credential must not get the traffic, the shards or the locks of other teams."),

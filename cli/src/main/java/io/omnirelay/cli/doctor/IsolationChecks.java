@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 public final class IsolationChecks {
     private static final String RESTRICT_COMMAND = "omnirelay mesh services restrict ";
     private static final String REVIEW_ROLES_HINT =
-            "Restrict it to the intended roles. Remove any others from this command, and run it";
+            "Restrict it with this command, after removing any role that does not belong";
 
     private static final Binding UNLIMITED_OPERATOR =
             Binding.newBuilder().setRole("mesh.operate").build();

@@ -17,8 +17,7 @@ public final class JavaChecks {
         if (status.getJavaVersion().isEmpty()) {
             return Check.JAVA.unknown(
                     node,
-                    "its release does not report the version of Java, and does not avoid the defect JDK-8392044 of"
-                            + " versions before 25.0.5.1; upgrade the member");
+                    "the member is too old to report its Java version. Before Java 25.0.5.1, it is exposed to the defect JDK-8392044; upgrade the member");
         }
         return check(
                 node,

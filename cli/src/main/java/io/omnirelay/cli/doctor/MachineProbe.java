@@ -47,12 +47,12 @@ public final class MachineProbe {
         Long swappedBytes = readByteSizes(process.resolve("status")).get("VmSwap");
         findings.add(
                 swappedBytes == null
-                        ? Check.SWAP.unknown(node, "failed to read the value from /proc for process " + pid)
+                        ? Check.SWAP.unknown(node, "failed to read the swap usage from /proc for process " + pid)
                         : MachineChecks.checkSwap(node, swappedBytes));
         OptionalLong limit = parseOpenFileLimit(readOrEmpty(process.resolve("limits")));
         findings.add(
                 limit.isEmpty()
-                        ? Check.OPEN_FILES.unknown(node, "failed to read the value from /proc for process " + pid)
+                        ? Check.OPEN_FILES.unknown(node, "failed to read the limit on open files from /proc for process " + pid)
                         : MachineChecks.checkOpenFiles(node, limit.getAsLong(), settings));
         return findings;
     }

@@ -60,8 +60,7 @@ public final class MemberChecks {
             return Check.DISK_ROOM
                     .warning(
                             node,
-                            "disk low, " + freeBytes
-                                    + " bytes free: writes that add data are refused while this member is"
+                            "disk low, " + Quantity.formatBytes(freeBytes) + " free: writes that add data are refused while this member is"
                                     + " the leader",
                             "Free up disk space. Until then, if this member is the leader, run")
                     .withCommand("omnirelay quorum transfer-leadership");

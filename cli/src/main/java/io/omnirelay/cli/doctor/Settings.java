@@ -97,7 +97,7 @@ public final class Settings {
                     node,
                     settings,
                     "node.initial-state",
-                    "if the node loses its data, it may vote twice",
+                    "if the node loses its data, it may vote twice in one election, which can lose writes",
                     "Set it to existing now that the node has run."));
         }
         return findings.isEmpty() ? List.of(Check.SETTINGS.ok(node, "no dangerous settings")) : findings;

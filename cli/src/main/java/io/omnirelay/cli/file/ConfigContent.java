@@ -91,7 +91,7 @@ public final class ConfigContent {
             throw ImportFileErrors.unreadableDocument(file, e);
         }
         if (bytes.length > BYTES_MAX) {
-            throw ImportFileErrors.documentTooLarge(file, BYTES_MAX);
+            throw ImportFileErrors.documentTooLarge(file);
         }
         Charset charset = Encodings.detect(bytes);
         if (!charset.equals(StandardCharsets.UTF_8)) {

@@ -26,10 +26,10 @@ final class ImportFileErrors {
                 cause);
     }
 
-    static RegistryException documentTooLarge(String file, int bytesMax) {
+    static RegistryException documentTooLarge(String file) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                file + " is larger than " + (bytesMax >> 20) + " MiB, and a document holds at most 512 KiB",
+                file + " is too large for a config document, which holds at most 512 KiB",
                 "Split it into several documents.");
     }
 
@@ -53,7 +53,7 @@ final class ImportFileErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 file + " has a Consul service with a field of the wrong type",
-                "Check it with consul validate.");
+                "Nothing was sent. Check that each service is an object, and that its name, address, port, each tag and each meta value are strings or numbers.");
     }
 
     static RegistryException malformedExport(

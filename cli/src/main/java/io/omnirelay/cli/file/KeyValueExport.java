@@ -115,7 +115,7 @@ public final class KeyValueExport {
             JsonObject entry = element.getAsJsonObject();
             String key = new String(decodeBase64(required(entry, "key")), StandardCharsets.UTF_8);
             if (entry.has("lease")) {
-                notes.accept(key + " belongs to a lease, and is not imported");
+                notes.accept(key + " belongs to a lease, and is not imported because it is temporary");
             } else {
                 add(key, entry.get("value"), null);
             }

@@ -11,8 +11,8 @@ final class ProbeErrors {
     static RegistryException cannotListen(String address, Exception e) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "--listen " + address + ": " + e.getMessage(),
-                "Specify HOST:PORT with a free port.");
+                "cannot listen on " + address + ": " + e.getMessage(),
+                "Set --listen to HOST:PORT, with an address of this machine and a free port.");
     }
 
     static RegistryException noProbes(Path configFile) {

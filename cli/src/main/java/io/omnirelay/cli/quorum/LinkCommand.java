@@ -63,7 +63,7 @@ final class LinkCommand implements Callable<Integer> {
         out.println("Copy them to the nodes' hosts, and restart the running nodes.");
         if (changedFiles.contains(layout.tls("ca.pem"))) {
             out.println("Clients need the new tls/ca.pem to follow a failover.");
-            out.println("Existing join tokens refer to the old one: reissue those that are still needed.");
+            out.println("Existing join tokens refer to the old tls/ca.pem: reissue those that are still needed.");
         }
         out.println(OffSiteReminder.changed(layout));
         return 0;

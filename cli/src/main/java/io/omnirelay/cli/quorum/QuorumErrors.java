@@ -90,14 +90,13 @@ final class QuorumErrors {
     static RegistryException invalidHostCount(List<String> hosts) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "--host: " + hosts.size() + " hosts are not a valid quorum size",
-                "Specify 1, 3, 5 or 7.");
+                "--host: " + hosts.size() + " hosts are not a valid quorum size", "Specify 1, 3, 5 or 7 hosts.");
     }
 
     static RegistryException duplicateHost(List<String> hosts) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "--host: " + hosts + " lists a host twice",
+                "--host: '" + String.join(",", hosts) + "' lists a host twice",
                 "Specify a different host for each node.");
     }
 
@@ -191,7 +190,7 @@ final class QuorumErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--host: '" + host + "' is not in the certificate of " + node,
-                "Repeat the command with one of " + hosts + ". You do not need a new join token.");
+                "Repeat the command with one of " + String.join(", ", hosts) + ". You do not need a new join token.");
     }
 
     static RegistryException invalidNodeId(String node) {
@@ -391,7 +390,7 @@ final class QuorumErrors {
     static RegistryException membersUseOldCa(CaRotation.Kind kind, List<String> members) {
         return rotationPaused(
                 kind,
-                members + " still present certificates from the old CA",
+                "these members still present certificates from the old CA: " + String.join(", ", members),
                 "Check their logs to see why renewal fails, and then repeat the command.");
     }
 

@@ -446,10 +446,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (!manuallyStartedNodes.isEmpty()) {
             quorum.streams()
                     .out()
-                    .println("Start " + String.join(", ", manuallyStartedNodes) + ": on this machine with "
-                            + quorum.upCommandText(layout)
-                            + "; on another, after copying access.yaml, tls/ca.pem, tls/raft-ca.pem and the node's whole"
-                            + " directory, including data/, over the files there.");
+                    .println("Start " + String.join(", ", manuallyStartedNodes) + ". On this machine, run: " + quorum.upCommandText(layout) + "\nFor another host, first copy access.yaml, tls/ca.pem, tls/raft-ca.pem and the node's whole directory, including data/, over the files there.");
             return 0;
         }
         quorum.dataDirectory = layout.directory();

@@ -64,9 +64,7 @@ record RecoveryNotice(
     private List<String> clockWarnings() {
         return report.getFirstRevision() <= TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis())
                 ? List.of()
-                : List.of("The fencing tokens in the recovery source are ahead of this machine's clock,"
-                        + " from which new tokens are derived, so a second recovery from it could issue"
-                        + " the same tokens again. Check the clock, and use this source only once.");
+                : List.of("The fencing tokens in the recovery source are ahead of this machine's clock. A second recovery from this source could therefore issue the same tokens again. Check the clock, and use this source only once.");
     }
 
     private List<String> regionWarnings() {
@@ -117,8 +115,7 @@ record RecoveryNotice(
             out.println("The quorum rejoins its replication as a follower. It serves no clients until the primary's"
                     + " records have replaced its own.");
             out.println("Lost: every change after revision " + report.getLastRevision()
-                    + " that was not replicated. Unless credentials are shared, one that was revoked later is"
-                    + " valid again. One that this region first issued later is not valid here.");
+                    + " that was not replicated. A credential that was revoked later is valid again, unless the regions share credentials. A credential that this region first issued later is not valid here.");
         } else {
             out.println("Lost: every change after revision " + report.getLastRevision()
                     + ". A credential that was revoked later is valid again, and one that was first issued"

@@ -86,7 +86,7 @@ final class BackupErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "the backups do not hold revision " + revision,
-                "They hold " + folder.describeRestorable() + ".");
+                "They hold " + folder.describeRestorable() + ". To list them, use: omnirelay mesh backup list");
     }
 
     static RegistryException ambiguousRevision(long revision, List<RestorePoint> points) {

@@ -69,7 +69,7 @@ final class Anchors {
         // input.count() is the number of characters read from the file so far.
         if (fileNodes > 2 * NODES_MAX + NODES_PER_CHAR_MAX * input.count()
                 || fileChars > ADDED_CHARS_MAX + CHARS_PER_CHAR_MAX * input.count()) {
-            fail(tree, "the aliases up to here expand to too many values for a file of this size");
+            fail(tree, "the YAML aliases (*name) up to here expand to too many values for a file of this size");
         }
         errors.throwIfAny();
     }

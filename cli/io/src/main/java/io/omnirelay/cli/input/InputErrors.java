@@ -30,7 +30,7 @@ public final class InputErrors {
     static RegistryException tooLarge(String file, int bytesMax) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                file + " is larger than " + (bytesMax >> 20) + " MiB",
+                file + " is larger than " + (bytesMax >> 20) + " MiB, the limit of this command",
                 "For a file of records, use omnirelay mesh import, which has no size limit.");
     }
 

@@ -88,7 +88,7 @@ public final class JsonPathTemplate {
         try {
             return new Text(JsonTrees.parseLenient(quoted).getAsString());
         } catch (JsonParseException e) {
-            throw new IllegalArgumentException(quoted + " is not a string", e);
+            throw new IllegalArgumentException(quoted + " is not a valid quoted string", e);
         }
     }
 

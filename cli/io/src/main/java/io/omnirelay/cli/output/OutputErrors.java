@@ -24,7 +24,7 @@ final class OutputErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "cannot write " + file + ": " + FileErrors.reason(cause),
-                "Specify another file.",
+                "Check that its directory exists and is writable, or specify another file.",
                 cause);
     }
 

@@ -58,7 +58,7 @@ final class ConfigErrors {
     }
 
     static RegistryException editorFailed(String failure) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the editor " + failure, "Nothing was changed.");
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the editor " + failure, "Nothing was changed. To use another editor, set VISUAL.");
     }
 
     static RegistryException changedWhileEditing(

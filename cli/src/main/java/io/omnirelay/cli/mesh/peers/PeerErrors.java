@@ -86,8 +86,8 @@ final class PeerErrors {
     static RegistryException unreadableTokenFile(@Nullable Path file, IOException error) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "cannot read " + file + ": " + FileErrors.reason(error),
-                "Check the path of the token file.");
+                "cannot read the token file " + file + ": " + FileErrors.reason(error),
+                "Check its path and permissions.");
     }
 
     static RegistryException oldAgentIsThisAgent() {

@@ -27,7 +27,7 @@ final class ServiceErrors {
                 ErrorCode.INVALID_REQUEST,
                 "the xDS client of Node.js cannot connect to the registry, because it does not support a"
                         + " custom CA",
-                "Use DNS or ResolveService, or a proxy on loopback as docs/guides/discovery-recipes.md describes.");
+                "Use DNS, the ResolveService RPC, or a local proxy instead; see docs/guides/discovery-recipes.md");
     }
 
     static RegistryException certificateMissing(String clientType) {

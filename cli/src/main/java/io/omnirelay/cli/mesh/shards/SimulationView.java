@@ -34,14 +34,14 @@ final class SimulationView {
     static SimulationNode parseNode(String text) {
         Matcher matcher = NODE_PATTERN.matcher(text);
         if (!matcher.matches()) {
-            throw OptionValues.invalid("--sim-node", text, "ID[=WEIGHT][@REGION[/ZONE]]");
+            throw OptionValues.invalid("--sim-node", text, "ID[=WEIGHT][@REGION[/ZONE]], for example worker-1=2@eu/a");
         }
         SimulationNode.Builder node = SimulationNode.newBuilder().setNodeId(matcher.group(1));
         if (matcher.group(2) != null) {
             try {
                 node.setWeight(Double.parseDouble(matcher.group(2)));
             } catch (NumberFormatException e) {
-                throw OptionValues.invalid("--sim-node", text, "a number as the weight");
+                throw OptionValues.invalid("--sim-node", text, "a number as the weight, for example worker-1=1.5");
             }
         }
         return node.setRegion(Texts.orEmpty(matcher.group(3)))

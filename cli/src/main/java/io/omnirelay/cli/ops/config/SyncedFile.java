@@ -124,7 +124,7 @@ public final class SyncedFile {
         if (reload == null || !(isReloadDue || Files.exists(marker(target), LinkOption.NOFOLLOW_LINKS))) {
             return false;
         }
-        run("--exec", reload, config, target, "The file is current, but was not reloaded.");
+        run("--exec", reload, config, target, "The file is current, but was not reloaded. Check the --exec command.");
         isReloadDue = false;
         try {
             // If the directory is read-only, no marker was created.

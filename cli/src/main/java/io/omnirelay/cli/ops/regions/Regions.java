@@ -105,8 +105,7 @@ public final class Regions {
             } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
                 warnings.add(name + " is still copying the records, and cannot take over yet");
             } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {
-                warnings.add(name + " is not following the primary: add it again, or remove it (omnirelay mesh"
-                        + " replication add, or remove). Until then, it receives no changes");
+                warnings.add(name + " is not following the primary, and receives no changes. Add it again with omnirelay mesh replication add, or remove it with omnirelay mesh replication remove");
             }
         }
         if (statusOf(status, status.getOwn().getRegion()).getRegion().isEmpty()) {

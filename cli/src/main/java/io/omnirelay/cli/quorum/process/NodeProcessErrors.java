@@ -23,14 +23,14 @@ final class NodeProcessErrors {
 
     static RegistryException startInterrupted(InterruptedException cause) {
         return RegistryException.of(
-                ErrorCode.DEADLINE_EXCEEDED, "interrupted while waiting for the nodes to start", "", cause);
+                ErrorCode.DEADLINE_EXCEEDED, "interrupted while waiting for the nodes to start", "To check them, run: omnirelay quorum status", cause);
     }
 
     static RegistryException recoveryFailed(int exitCode, List<String> output) {
         return RegistryException.of(
                 ErrorCode.INTERNAL,
                 "the recovery process exited with code " + exitCode + ":\n" + String.join("\n", output),
-                "No data was changed. Specify another data directory or backup with --from.");
+                "No data was changed. If the process ran out of memory, set a larger -Xmx in OMNIRELAY_SERVER_JAVA_OPTS. If the source is damaged, specify another one with --from.");
     }
 
     static RegistryException noFilesToRestart(String node, Layout layout) {
