@@ -9,10 +9,15 @@ package io.omnirelay.cli.ops;
 public record CommandHint(String text, String command) {
     private static final String SEPARATOR = ": ";
 
-    public static CommandHint parse(String hint) {
+    public static CommandHint withoutCommand(String text) {
+        return new CommandHint(text, "");
+    }
+
+    /** Splits a server's text, which has no field for the command. Only the layout may depend on the result. */
+    public static CommandHint ofServerText(String hint) {
         int index = hint.indexOf(SEPARATOR + "omnirelay ");
         return index < 0
-                ? new CommandHint(hint, "")
+                ? withoutCommand(hint)
                 : new CommandHint(hint.substring(0, index), hint.substring(index + SEPARATOR.length()));
     }
 

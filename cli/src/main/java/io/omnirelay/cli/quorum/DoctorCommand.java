@@ -50,6 +50,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -172,7 +173,7 @@ public final class DoctorCommand implements Callable<Integer> {
                                             "quorum", observation, "Start the members that are down.")));
             for (NodeStatus nodeStatus : view.nodes()) {
                 if (nodeStatus.error() != null) {
-                    findings.add(unresponsiveWarning(nodeStatus.node(), nodeStatus.error()));
+                    findings.add(unresponsiveWarning(nodeStatus, nodeStatus.error()));
                 } else if (!nodeStatus.ready() && !nodeStatus.isCorrupted() && view.hasMajority()) {
                     findings.add(Check.MEMBER
                             .warning(
@@ -209,7 +210,7 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.add(Check.MAJORITY.unknown("quorum", refusal.getMessage()));
         for (NodeStatus nodeStatus : view.nodes()) {
             if (nodeStatus.error() != null && !nodeStatus.isForbidden()) {
-                findings.add(unresponsiveWarning(nodeStatus.node(), nodeStatus.error()));
+                findings.add(unresponsiveWarning(nodeStatus, nodeStatus.error()));
             }
         }
         checkHttp3(session);
@@ -234,9 +235,9 @@ public final class DoctorCommand implements Callable<Integer> {
                 .filter(candidate -> candidate.getName().equals(region))
                 .forEach(ownRegion ->
                         AddressChecks.checkRegion(ownRegion, members).ifPresent(findings::add));
-        List<String> warnings = Regions.warnings(status);
+        List<CommandHint> warnings = Regions.warnings(status);
         warnings.forEach(warning -> findings.add(Check.REPLICATION
-                .warning(region, warning, "Check the state of all regions")
+                .warning(region, warning.onOneLine(), "Check the state of all regions")
                 .withCommand("omnirelay mesh replication status")));
         if (warnings.isEmpty()) {
             findings.add(Check.REPLICATION.ok(region, "all regions answer, and follow the primary"));
@@ -290,9 +291,9 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private static Finding unresponsiveWarning(String node, ErrorDetail error) {
-        CommandHint hint = CommandHint.parse(error.getHint());
-        return Check.MEMBER.warning(node, error.getMessage(), hint.text()).withCommand(hint.command());
+    private static Finding unresponsiveWarning(NodeStatus nodeStatus, ErrorDetail error) {
+        CommandHint hint = Objects.requireNonNullElse(nodeStatus.localHint(), CommandHint.ofServerText(error.getHint()));
+        return Check.MEMBER.warning(nodeStatus.node(), error.getMessage(), hint.text()).withCommand(hint.command());
     }
 
     private void checkHttp3(Session session) {

@@ -133,7 +133,7 @@ final class QuorumErrors {
     }
 
     static ErrorDetail majorityLost(Finding finding, LostMembers lostMembers) {
-        return RegistryException.detail(ErrorCode.NO_QUORUM, finding.observation(), lostMembers.hint())
+        return RegistryException.detail(ErrorCode.NO_QUORUM, finding.observation(), lostMembers.hint().onOneLine())
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)
                 .build();
     }

@@ -40,11 +40,11 @@ public record LostMembers(List<String> nodes, boolean isMajorityLost) {
     }
 
     /** Returns advice on what the operator should do about these members. */
-    public String hint() {
+    public CommandHint hint() {
         return isMajorityLost
-                ? new CommandHint(REBUILD_HINT, RECOVER_COMMAND).onOneLine()
-                : "A member that has lost its data rejoins automatically while a majority of the members"
-                        + " is serving. Check its log for progress.";
+                ? new CommandHint(REBUILD_HINT, RECOVER_COMMAND)
+                : CommandHint.withoutCommand("A member that has lost its data rejoins automatically while a majority of the members"
+                        + " is serving. Check its log for progress.");
     }
 
     /** Returns a warning if the quorum has to be rebuilt. */

@@ -10,6 +10,7 @@ import io.omnirelay.cli.doctor.ClockOffset;
 import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.doctor.MemberChecks;
 import io.omnirelay.cli.doctor.MemberFacts;
+import io.omnirelay.cli.ops.CommandHint;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,6 +37,7 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
      * @param isConfigured whether client.yaml lists the node; otherwise the quorum reported its address
      * @param running true if the node does not respond although it is known to be running
      * @param clock the offset of the node's clock, or null if the node did not report its time
+     * @param localHint the advice of a diagnosis on this machine, or null if there was none
      */
     public record NodeStatus(
             String node,
@@ -43,14 +45,13 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
             boolean running,
             @Nullable GetQuorumStatusResponse status,
             @Nullable ErrorDetail error,
-            @Nullable ClockOffset clock) {
-
-        public NodeStatus(
-                String node,
+            @Nullable ClockOffset clock,
+            @Nullable CommandHint localHint) {
+        public NodeStatus(String node,
                 boolean isConfigured,
                 @Nullable GetQuorumStatusResponse status,
                 @Nullable ErrorDetail error) {
-            this(node, isConfigured, false, status, error, null);
+            this(node, isConfigured, false, status, error, null, null);
         }
 
         /** Returns the result of a status call, which cannot tell whether an unresponsive node is running. */
@@ -60,25 +61,25 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
                 @Nullable GetQuorumStatusResponse status,
                 @Nullable ErrorDetail error,
                 @Nullable ClockOffset clock) {
-            return new NodeStatus(node, isConfigured, false, status, error, clock);
+            return new NodeStatus(node, isConfigured, false, status, error, clock, null);
         }
 
         /** Returns a copy that explains why the node does not respond although it is running. */
-        public NodeStatus asRunning(ErrorDetail error, String messageSuffix, String hint) {
+        public NodeStatus asRunning(ErrorDetail error, String messageSuffix, CommandHint hint) {
             return withErrorDetail(true, error, messageSuffix, hint);
         }
 
         /** Returns a copy that explains why the node, which is not known to be running, does not respond. */
-        public NodeStatus asDown(ErrorDetail error, String messageSuffix, String hint) {
+        public NodeStatus asDown(ErrorDetail error, String messageSuffix, CommandHint hint) {
             return withErrorDetail(false, error, messageSuffix, hint);
         }
 
-        private NodeStatus withErrorDetail(boolean running, ErrorDetail error, String messageSuffix, String hint) {
+        private NodeStatus withErrorDetail(boolean running, ErrorDetail error, String messageSuffix, CommandHint hint) {
             ErrorDetail extendedError = error.toBuilder()
                     .setMessage(error.getMessage() + messageSuffix)
-                    .setHint(hint)
+                    .setHint(hint.onOneLine())
                     .build();
-            return new NodeStatus(node, isConfigured, running, null, extendedError, null);
+            return new NodeStatus(node, isConfigured, running, null, extendedError, null, hint);
         }
 
         public boolean isForbidden() {

@@ -64,7 +64,7 @@ public final class RegionJoining {
         RegionState primaryState = Regions.status(primary).getOwn();
         requireJoinable(name, primaryState, followerState);
         Regions.fencingWarning(primaryState, name, followerState)
-                .ifPresent(warning -> streams.err().println("warning: " + warning));
+                .ifPresent(warning -> streams.err().println("warning: " + warning.onOneLine()));
         var method = ReplicationServiceGrpc.getAddRegionMethod();
         AddRegionRequest request = AddRegionRequest.newBuilder()
                 .setRegion(buildRegion(name, followerState, followerSession))

@@ -14,6 +14,7 @@ import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.CommandHint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,8 +85,8 @@ public final class Regions {
      * Returns a message for each problem that needs an operator's attention. A region is invalidated if a forced
      * failover has superseded it, and a state's {@code trouble} is the problem that the region itself reports.
      */
-    public static List<String> warnings(GetReplicationStatusResponse status) {
-        List<String> warnings = new ArrayList<>();
+    public static List<CommandHint> warnings(GetReplicationStatusResponse status) {
+        List<CommandHint> warnings = new ArrayList<>();
         RegionState primary = statusOf(
                         status, currentEpoch(status.getOwn().getReplication()).getRegion())
                 .getState();
@@ -94,30 +95,27 @@ public final class Regions {
             RegionState state = region.getState();
             fencingWarning(primary, name, state).ifPresent(warnings::add);
             if (!region.getReachable()) {
-                warnings.add(name + " does not answer: " + region.getProblem());
+                warnings.add(CommandHint.ofServerText(name + " does not answer: " + region.getProblem()));
             } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
-                warnings.add(name + " is invalidated: it stopped replicating because it has "
+                warnings.add(new CommandHint(name + " is invalidated: it stopped replicating because it has "
                         + formatChangeCount(state.getLostRecords())
-                        + " that the primary lacks. To move such changes to a file and follow the primary, run:"
-                        + " omnirelay mesh replication rejoin " + name);
+                        + " that the primary lacks. To move such changes to a file and follow the primary, run", "omnirelay mesh replication rejoin " + name));
             } else if (!state.getTrouble().isEmpty()) {
-                warnings.add((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble());
+                warnings.add(CommandHint.ofServerText((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble()));
             } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
-                warnings.add(name + " is still copying the records, and cannot take over yet");
+                warnings.add(CommandHint.withoutCommand(name + " is still copying the records, and cannot take over yet"));
             } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {
-                warnings.add(name + " is not following the primary, and receives no changes. Add it again with omnirelay mesh replication add, or remove it with omnirelay mesh replication remove");
+                warnings.add(CommandHint.withoutCommand(name + " is not following the primary, and receives no changes. Add it again with omnirelay mesh replication add, or remove it with omnirelay mesh replication remove"));
             }
         }
         if (statusOf(status, status.getOwn().getRegion()).getRegion().isEmpty()) {
-            warnings.add(status.getOwn().getRegion() + " was removed from replication, and is read-only."
-                    + " To use it as an independent quorum, run: omnirelay mesh replication leave");
+            warnings.add(new CommandHint(status.getOwn().getRegion() + " was removed from replication, and is read-only. To use it as an independent quorum, run", "omnirelay mesh replication leave"));
         }
         if (status.getOwn().getReplication().getFenced()) {
-            warnings.add("writes are fenced (blocked by an operator)."
-                    + " To allow them again, run: omnirelay mesh replication unfence");
+            warnings.add(new CommandHint("writes are fenced (blocked by an operator). To allow them again, run", "omnirelay mesh replication unfence"));
         }
         // Drift is a cluster record that contradicts its region's role.
-        warnings.addAll(status.getDriftList());
+        status.getDriftList().forEach(drift -> warnings.add(CommandHint.withoutCommand(drift)));
         return warnings;
     }
 
@@ -126,16 +124,15 @@ public final class Regions {
     }
 
     /** Returns a warning if the primary cannot move past the fencing tokens that the region has issued on its own. */
-    static Optional<String> fencingWarning(RegionState primary, String name, RegionState region) {
+    static Optional<CommandHint> fencingWarning(RegionState primary, String name, RegionState region) {
         if (primary.getRole() != RegionRole.REGION_ROLE_PRIMARY
                 || canRaiseFencingFloor(primary)
                 || region.getHighestIssued() <= primary.getIssuesAbove()) {
             return Optional.empty();
         }
-        return Optional.of(name + " may have issued higher fencing tokens than " + primary.getRegion()
+        return Optional.of(new CommandHint(name + " may have issued higher fencing tokens than " + primary.getRegion()
                 + ", which needs feature level " + FENCING_FLOOR_LEVEL
-                + " to keep its tokens above those. Upgrade all regions, and then run this in each region,"
-                + " the primary last: omnirelay quorum upgrade finalize");
+                + " to keep its tokens above those. Upgrade all regions, and then run this in each region, the primary last", "omnirelay quorum upgrade finalize"));
     }
 
     public static String formatChangeCount(long count) {

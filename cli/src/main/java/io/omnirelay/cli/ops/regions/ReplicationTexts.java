@@ -75,8 +75,8 @@ public final class ReplicationTexts {
     }
 
     /** Prints a warning, with any suggested command on its own line so that it can be copied. */
-    private static void warn(String warning, PrintStream out) {
-        Prose.wrap("warning: " + CommandHint.parse(warning).withCommandOnOwnLine(), "", out);
+    private static void warn(CommandHint warning, PrintStream out) {
+        Prose.wrap("warning: " + warning.withCommandOnOwnLine(), "", out);
     }
 
     public static String summary(Replication replication) {
