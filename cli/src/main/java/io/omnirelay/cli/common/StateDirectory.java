@@ -1,5 +1,6 @@
 package io.omnirelay.cli.common;
 
+import io.omnirelay.internal.files.StateLocation;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -19,11 +20,7 @@ public record StateDirectory(Path path) {
     private static final TerminalSession TERMINAL = TerminalSession.ofThisSystem();
 
     public static StateDirectory of(Map<String, String> environment) {
-        String configuredPath = environment.getOrDefault("OMNIRELAY_STATE_DIR", "");
-        return new StateDirectory(
-                configuredPath.isEmpty()
-                        ? Path.of(System.getProperty("user.home"), ".omnirelay")
-                        : Path.of(configuredPath).toAbsolutePath().normalize());
+        return new StateDirectory(StateLocation.find(environment));
     }
 
     /** Returns the data directory that {@code quorum up} uses if none is given. */

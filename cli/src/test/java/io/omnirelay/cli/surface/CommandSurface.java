@@ -3,6 +3,7 @@ package io.omnirelay.cli.surface;
 import io.omnirelay.agent.supervise.EventLog;
 import io.omnirelay.cli.Main;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.files.StateLocation;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -49,8 +50,8 @@ final class CommandSurface {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("a program has moved; read its commands where they are now", e);
         }
-        // One class from each of the modules of the command line.
-        Stream.of(Main.class, EventLog.class, Streams.class)
+        // One class from each module that reads the command line's variables.
+        Stream.of(Main.class, EventLog.class, Streams.class, StateLocation.class)
                 .flatMap(type -> ClassFiles.texts(type).stream())
                 .filter(text -> text.matches("OMNIRELAY_[A-Z_]*[A-Z]"))
                 .forEach(surface.lines::add);

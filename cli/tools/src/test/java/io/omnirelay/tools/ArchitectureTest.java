@@ -180,6 +180,7 @@ class ArchitectureTest {
                                     "io.meshkit.client..",
                                     "io.meshkit.process",
                                     "io.meshkit.report",
+                                    "io.omnirelay.internal.files",
                                     // It makes the certificates of etcd with TLS.
                                     "io.omnirelay.pki",
                                     "io.omnirelay.transport..",

@@ -2,6 +2,7 @@ package io.meshkit.bench.run.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.StateLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,10 +31,7 @@ final class ContextFile {
         if (!contextVariable.isEmpty()) {
             return resolveFile(Path.of(contextVariable));
         }
-        String stateDirVariable = environment.getOrDefault("OMNIRELAY_STATE_DIR", "");
-        Path stateDirectory = stateDirVariable.isEmpty()
-                ? Path.of(System.getProperty("user.home"), ".omnirelay")
-                : Path.of(stateDirVariable);
+        Path stateDirectory = StateLocation.find(environment);
         try {
             // The file named "context" holds the path of the client.yaml of the nodes that were started last.
             return resolveFile(
