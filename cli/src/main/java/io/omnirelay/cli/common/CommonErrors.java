@@ -36,6 +36,14 @@ final class CommonErrors {
                 : "Request a client.yaml from the registry's administrator, and select it " + selection;
     }
 
+    static RegistryException unreadableToken(Path file, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot read the token file " + file + ": " + FileErrors.reason(cause),
+                "Check tokenFile in client.yaml. An administrator can create a new context with: omnirelay mesh access grant",
+                cause);
+    }
+
     static RegistryException stateDirectoryNotWritable(Path path, IOException cause) {
         return RegistryException.of(
                 ErrorCode.INTERNAL,

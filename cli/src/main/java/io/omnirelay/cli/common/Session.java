@@ -15,6 +15,7 @@ import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,6 +93,7 @@ public final class Session implements AutoCloseable {
         CallSettings settings = global.settings(timeoutDefault);
         ContextResolver resolver = ContextResolver.resolve(contextName, streams);
         ClientContext context = load(resolver.requireReadable());
+        requireReadableToken(context);
         // Tells the user which quorum is used if no option or environment variable selected it.
         resolver.noteImplicitSelection(streams);
         // If client.yaml names both a certificate and a token, print the SDK's warning as a note instead of logging it.
@@ -148,6 +150,19 @@ public final class Session implements AutoCloseable {
             }
         }
         return context;
+    }
+
+    /** The SDK reads the token only during a call, where a missing file would appear as an internal error. */
+    private static void requireReadableToken(ClientContext context) {
+        Path file = context.tokenFile();
+        if (file == null || (context.certificate() != null && context.key() != null)) {
+            return;
+        }
+        try {
+            file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
+        } catch (IOException e) {
+            throw CommonErrors.unreadableToken(file, e);
+        }
     }
 
     private static MeshKitClient connect(

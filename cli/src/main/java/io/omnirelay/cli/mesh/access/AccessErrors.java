@@ -63,7 +63,7 @@ final class AccessErrors {
     static RegistryException contextNotWritable(Path directory, IOException cause) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "cannot write to " + directory + ": " + FileErrors.describe(cause),
+                "cannot write to " + directory + ": " + FileErrors.reason(cause),
                 "Specify a writable directory with --context-out.",
                 cause);
     }

@@ -14,6 +14,7 @@ import io.meshkit.v1.Permission;
 import io.meshkit.v1.PutRoleRequest;
 import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.Role;
+import io.omnirelay.cli.common.ContextDirectory;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
@@ -165,14 +166,13 @@ public final class TeamCommand implements Callable<Integer> {
                 ContextResolver.resolve(accessCommand.mesh.global().context(), accessCommand.mesh.streams())
                         .requireReadable());
         Path target = directory.toAbsolutePath().normalize();
-        Path token = target.resolve("token");
         try (Session session = accessCommand.mesh.session()) {
             List<Binding> bindings = buildBindings(session);
             // Warn or fail if a service selects peers by labels alone, which would defeat a binding's limit to certain
             // roles.
             IsolationChecks.checkBeforeGrant(session, bindings, accessCommand.mesh.streams()::note);
             boolean isRenewable = shouldBeRenewable(session);
-            writeConnectionFiles(target, adminContext);
+            requireWritable(target);
             // The expiry of a renewable token limits the access, so its bindings need none.
             grant(session, bindings, isRenewable ? null : validity);
             IssueTokenResponse response = session.call(
@@ -186,7 +186,7 @@ public final class TeamCommand implements Callable<Integer> {
                             .build(),
                     options());
             try {
-                SecretFiles.write(token, response.getSecret() + "\n");
+                writeConnectionFiles(target, adminContext, response.getSecret());
             } catch (IOException e) {
                 session.call(
                         AccessServiceGrpc.getRevokeTokenMethod(),
@@ -229,30 +229,27 @@ public final class TeamCommand implements Callable<Integer> {
                 .build();
     }
 
-    /**
-     * Writes the CA certificate and client.yaml before access is granted, so that an unwritable directory fails early.
-     */
-    private void writeConnectionFiles(Path target, ClientContext adminContext) {
-        Path adminCa = adminContext.ca();
-        Path ca = adminCa == null ? null : target.resolve("ca.pem");
+    private void requireWritable(Path target) {
         try {
-            SecretFiles.createDirectories(target);
-            if (ca != null && adminCa != null) {
-                SecretFiles.write(ca, certificatesOf(adminCa));
-            }
-            ClientContext teamContext = new ClientContext(
-                    principal,
-                    adminContext.clusterId(),
-                    adminContext.endpoints(),
-                    ca,
-                    null,
-                    null,
-                    target.resolve("token"),
-                    adminContext.transport());
-            SecretFiles.write(target.resolve("client.yaml"), teamContext.toYaml(target));
+            ContextDirectory.checkWritable(target);
         } catch (IOException e) {
             throw AccessErrors.contextNotWritable(directory, e);
         }
+    }
+
+    /** Writes client.yaml last, so that it never refers to missing files. */
+    private void writeConnectionFiles(Path target, ClientContext adminContext, String secret) throws IOException {
+        Path adminCa = adminContext.ca();
+        Path ca = adminCa == null ? null : target.resolve("ca.pem");
+        Path token = target.resolve("token");
+        SecretFiles.createDirectories(target);
+        if (ca != null && adminCa != null) {
+            SecretFiles.write(ca, certificatesOf(adminCa));
+        }
+        SecretFiles.write(token, secret + "\n");
+        ClientContext teamContext = new ClientContext(
+                principal, adminContext.clusterId(), adminContext.endpoints(), ca, null, null, token, adminContext.transport());
+        SecretFiles.write(target.resolve("client.yaml"), teamContext.toYaml(target));
     }
 
     /** Returns only the certificates of a PEM file, without any private key. */

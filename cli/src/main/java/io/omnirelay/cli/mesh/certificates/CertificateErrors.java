@@ -38,6 +38,14 @@ final class CertificateErrors {
                 "Specify an empty or new directory with --out. The token was not used.");
     }
 
+    static RegistryException outputDirectoryNotWritable(Path outputDirectory, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot write to " + outputDirectory + ": " + FileErrors.reason(cause),
+                "Specify a writable directory with --out. The token was not used.",
+                cause);
+    }
+
     static RegistryException invalidTokenSelection() {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,

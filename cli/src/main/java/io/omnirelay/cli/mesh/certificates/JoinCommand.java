@@ -5,6 +5,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;
 import io.meshkit.client.Joiner;
+import io.omnirelay.cli.common.ContextDirectory;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
@@ -83,6 +84,7 @@ public final class JoinCommand implements Callable<Integer> {
         List<Endpoint> endpoints = flags.endpoints();
         Duration requestedLifetime = lifetime == null ? null : OptionValues.duration("--lifetime", lifetime);
         requireEmptyOutputDirectory();
+        requireWritableOutputDirectory();
         Streams streams = bootstrap.mesh.streams();
         JoinTicket ticket = flags.readJoinToken(streams);
         // A Wish describes the certificate to request; identity.answer() is the registry's response.
@@ -108,6 +110,14 @@ public final class JoinCommand implements Callable<Integer> {
         streams.out()
                 .println("files in " + outputDirectory + "; try: omnirelay mesh whoami --context " + outputDirectory
                         + "/client.yaml");
+    }
+
+    private void requireWritableOutputDirectory() {
+        try {
+            ContextDirectory.checkWritable(outputDirectory);
+        } catch (IOException e) {
+            throw CertificateErrors.outputDirectoryNotWritable(outputDirectory, e);
+        }
     }
 
     private void requireEmptyOutputDirectory() throws IOException {
