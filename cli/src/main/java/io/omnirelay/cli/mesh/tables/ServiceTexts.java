@@ -78,7 +78,11 @@ public final class ServiceTexts {
     }
 
     public static void printEndpoints(ResolveServiceResponse response, Streams streams) {
-        ENDPOINTS.print(response.getEndpointsList(), streams);
+        // A name alone cannot show that its peer must not be called.
+        List<ServiceEndpoint> endpoints = response.getEndpointsList().stream()
+                .filter(endpoint -> streams.rows() != Streams.Rows.NAMES || endpoint.getLeftOut().isEmpty())
+                .toList();
+        ENDPOINTS.print(endpoints, streams);
         printDetails(response.getService().getName(), messages(response.getFindingsList()), streams);
     }
 
