@@ -47,6 +47,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ import java.util.UUID;
  * data directory for each new member.
  *
  * <p>Its argument is a scratch directory that holds the file {@code task}, a {@link RecoveryTask}. It writes a
- * {@link RecoveryReport} to the file {@code report} there.
+ * {@link RecoveryReport} to the file {@code report} there, and keeps its current step in the file {@code step}.
  */
 public final class RecoveryTool {
     private static final String PRINCIPAL = "meshkit:recovery";
@@ -66,11 +67,13 @@ public final class RecoveryTool {
     private final RecoveryTask task;
     private final NodeClock clock;
     private final OfflineReplica replica;
+    private final Path scratch;
 
-    private RecoveryTool(RecoveryTask task, NodeClock clock, OfflineReplica replica) {
+    private RecoveryTool(RecoveryTask task, NodeClock clock, OfflineReplica replica, Path scratch) {
         this.task = task;
         this.clock = clock;
         this.replica = replica;
+        this.scratch = scratch;
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -86,7 +89,7 @@ public final class RecoveryTool {
 
     static RecoveryReport run(RecoveryTask task, Path scratch, NodeClock clock) {
         try (OfflineReplica replica = open(task, scratch)) {
-            return new RecoveryTool(task, clock, replica).recover();
+            return new RecoveryTool(task, clock, replica, scratch).recover();
         } catch (RegistryException e) {
             return failureReport(e.detail());
         } catch (StartupException e) {
@@ -138,6 +141,7 @@ public final class RecoveryTool {
         if (lastEntry != null) {
             report.setLastChange(lastEntry.getTime());
         }
+        reportStep("recovering the leases and shards");
         // The first recovery command names the new members and passes the old quorum's counters.
         apply(RecoverRequest.newBuilder().setBegin(begin.setWallTime(Times.timestamp(clock.millis()))));
         report.setFirstRevision(StateMeta.revision(view));
@@ -146,12 +150,14 @@ public final class RecoveryTool {
         do {
             key = apply(RecoverRequest.newBuilder().setShardsAfter(key)).getNextKey();
         } while (!key.isEmpty());
+        reportStep("recovering the credentials");
         // The counters' time is that of the source's last applied entry, or of the backup.
         recoverTrust(renewalKey, Times.unixMs(begin.getCounters().getTime()), report);
         Map<NodeId, Path> directories = new LinkedHashMap<>();
         for (int i = 0; i < begin.getMembersCount(); i++) {
             directories.put(new NodeId(begin.getMembers(i)), Path.of(task.getDirectories(i)));
         }
+        reportStep("writing the members' data");
         replica.createMembers(directories, clock.millis());
         return report.setRecords(StateMeta.counts(view).stream()
                         .filter(count -> RecordKinds.names().contains(count.getKind()))
@@ -201,8 +207,11 @@ public final class RecoveryTool {
     }
 
     private void loadBackupParts(Path parts) throws IOException {
+        long totalBytes = Files.size(parts);
+        long loadedBytes = 0;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(parts))) {
             for (int firstByte = in.read(); firstByte >= 0; firstByte = in.read()) {
+                reportStep("loading the backup, " + 100 * loadedBytes / totalBytes + " %");
                 int length = CodedInputStream.readRawVarint32(firstByte, in);
                 byte[] bytes = in.readNBytes(length);
                 if (bytes.length < length) {
@@ -211,8 +220,15 @@ public final class RecoveryTool {
                 // The history may hold records that earlier releases nested beyond protobuf's usual limit.
                 RecoverLoad.Builder part = DeepMessages.merge(ByteString.copyFrom(bytes), RecoverLoad.newBuilder());
                 apply(RecoverRequest.newBuilder().setLoad(part));
+                loadedBytes += length;
             }
         }
+    }
+
+    /** Replaces the file atomically, because the command line reads it at any time. */
+    private void reportStep(String step) throws IOException {
+        Path next = Files.writeString(scratch.resolve("next-step"), step);
+        Files.move(next, scratch.resolve("step"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private RecoverResponse apply(RecoverRequest.Builder step) throws IOException {

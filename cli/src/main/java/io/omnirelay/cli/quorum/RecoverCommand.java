@@ -328,8 +328,10 @@ final class RecoverCommand implements Callable<Integer> {
             List<AuthorityRecord> reportedCas,
             RenewalCheck.Accept renewalPolicy)
             throws IOException {
-        RecoverySource source =
-                RecoverySource.open(from, history, layout, context.clusterId(), scratch, quorum.streams());
+        RecoverySource source;
+        try (RecoveryProgress progress = new RecoveryProgress(quorum.streams(), () -> "verifying the source")) {
+            source = RecoverySource.open(from, history, layout, context.clusterId(), scratch, quorum.streams().in(), progress::println);
+        }
         RecoveryTask.Builder task = source.task().toBuilder().addAllRecordedAuthorities(reportedCas);
         task.getRenewalsBuilder().setAccept(renewalPolicy);
         task.getBeginBuilder()
@@ -406,8 +408,10 @@ final class RecoverCommand implements Callable<Integer> {
                     .addMembers(member.node());
         }
         // Runs the server's recovery tool in a child JVM, which builds the new data directories.
-        RecoveryReport report = RecoveryProcess.run(
-                task.build(), workDirectory, quorum.streams().environment());
+        RecoveryReport report;
+        try (RecoveryProgress progress = new RecoveryProgress(quorum.streams(), () -> RecoveryProcess.currentStep(workDirectory))) {
+            report = RecoveryProcess.run(task.build(), workDirectory, quorum.streams().environment());
+        }
         // prepare() creates the nodes' other files, such as certificates, and fails if the local CA keys are outdated.
         return new RecoveryBuild(
                 files, report, files.prepare(Hosts.canonical(sharedHosts), report.getAuthoritiesList()));

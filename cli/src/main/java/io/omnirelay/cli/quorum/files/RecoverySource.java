@@ -3,18 +3,18 @@ package io.omnirelay.cli.quorum.files;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.RecoveryTask;
 import io.omnirelay.cli.common.ContextResolver;
-import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupFolder;
 import io.omnirelay.cli.snapshot.RecoveryInput;
 import io.omnirelay.cli.snapshot.RestorePoint;
 import io.omnirelay.cli.snapshot.RestorePointSelector;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
      * @param scratch a directory for the converted backup
      */
     public static RecoverySource open(
-            Path sourcePath, @Nullable String history, Layout layout, String clusterId, Path scratch, Streams streams)
+            Path sourcePath, @Nullable String history, Layout layout, String clusterId, Path scratch, InputStream standardInput, Consumer<String> notes)
             throws IOException {
         Path survivor = Stream.of(sourcePath, sourcePath.resolve("data"))
                 .filter(directory -> Files.exists(directory.resolve("identity")))
@@ -57,9 +57,9 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
                 && BackupFolder.scanDirectory(sourcePath).isEmpty()) {
             throw QuorumFileErrors.invalidRecoverySource(sourcePath, layout);
         }
-        try (BackupFolder folder = BackupFolder.open(sourcePath, streams.in())) {
+        try (BackupFolder folder = BackupFolder.open(sourcePath, standardInput)) {
             RestorePoint point = new RestorePointSelector(
-                            folder, history, clusterId, note -> streams.err().println(Visible.escapeLine(note)))
+                            folder, history, clusterId, notes)
                     .newest();
             if (!point.clusterId().equals(clusterId)) {
                 throw QuorumFileErrors.backupOfAnotherCluster(point, layout, clusterId);

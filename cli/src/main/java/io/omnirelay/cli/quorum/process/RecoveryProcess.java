@@ -20,6 +20,16 @@ public final class RecoveryProcess {
 
     private RecoveryProcess() {}
 
+    /** Returns what the tool that runs in this scratch directory is doing, for display. */
+    public static String currentStep(Path scratch) {
+        try {
+            return Files.readString(scratch.resolve("step"));
+        } catch (IOException e) {
+            // The tool reports its first step once the source is open.
+            return "opening the source";
+        }
+    }
+
     /**
      * Runs the tool.
      *
