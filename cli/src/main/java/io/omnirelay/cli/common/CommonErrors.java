@@ -67,6 +67,13 @@ final class CommonErrors {
                 "Specify a reachable host name, IPv4 address or IPv6 address, without a port or a zone.");
     }
 
+    static RegistryException wildcardHost(String host) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "'" + host + "' is a wildcard address, so it cannot be a member's host",
+                "Specify the name or address at which others reach the member. To listen on all interfaces, set listen.host in its server.yaml.");
+    }
+
     static RegistryException nothingToUpdate() {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST, "nothing to update", "Specify at least one field, or --file.");

@@ -16,9 +16,10 @@ public final class Hosts {
      * Returns a host name or IPv4 address unchanged, and an IPv6 address, with or without brackets, in its shortest
      * form (RFC 5952), so that two spellings of one address are equal.
      *
-     * @throws RegistryException INVALID_REQUEST if the host is none of these, or is the IPv6 wildcard address
+     * @throws RegistryException INVALID_REQUEST if the host is none of these, or is a wildcard address
      */
     public static String canonical(String host) {
+        rejectWildcard(host);
         if (NAME.matcher(host).matches()) {
             return host;
         }
@@ -26,12 +27,24 @@ public final class Hosts {
                 host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
         // An IPv6 zone id (%eth0) has a meaning only on one machine, and no certificate can name it.
         if (!unbracketedHost.contains("%") && InetAddresses.isInetAddress(unbracketedHost)) {
-            InetAddress address = InetAddresses.forString(unbracketedHost);
-            if (!address.isAnyLocalAddress()) {
-                return InetAddresses.toAddrString(address);
-            }
+            return InetAddresses.toAddrString(InetAddresses.forString(unbracketedHost));
         }
         throw CommonErrors.invalidHost(host);
+    }
+
+    /** Rejects 0.0.0.0 and :: in any spelling. A node can listen on them, but others cannot reach it there. */
+    public static void rejectWildcard(String host) {
+        if (isWildcard(host)) {
+            throw CommonErrors.wildcardHost(host);
+        }
+    }
+
+    private static boolean isWildcard(String host) {
+        try {
+            return InetAddress.ofLiteral(host).isAnyLocalAddress();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     public static List<String> canonical(List<String> hosts) {

@@ -151,6 +151,9 @@ final class MemberJoinCommand implements Callable<Integer> {
     }
 
     private void validateOptions() {
+        if (host != null) {
+            Hosts.rejectWildcard(host);
+        }
         if (!node.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
             throw QuorumErrors.invalidNodeId(node);
         }

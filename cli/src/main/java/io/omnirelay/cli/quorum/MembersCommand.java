@@ -58,6 +58,7 @@ final class MembersCommand {
         int basePort = 9440;
 
         String address(int offset) {
+            Hosts.rejectWildcard(host);
             return (host.contains(":") ? "[" + Hosts.canonical(host) + "]" : host) + ":" + (basePort + offset);
         }
     }

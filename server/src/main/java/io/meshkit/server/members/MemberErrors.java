@@ -64,6 +64,13 @@ final class MemberErrors {
                 "Specify an address such as registry-4.example:9442.");
     }
 
+    static RegistryException wildcardAddress(String field, String text) {
+        return invalid(
+                field,
+                field + " '" + text + "' is a wildcard address",
+                "Specify the address at which others reach the member, such as registry-4.example:9442.");
+    }
+
     // Adding a member
 
     static RegistryException unreachable(Member member) {

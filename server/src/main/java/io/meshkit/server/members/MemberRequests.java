@@ -6,6 +6,7 @@ import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
+import java.net.InetAddress;
 import java.util.List;
 
 /** Validates requests to add, replace or remove a Raft member, and converts them to Raft's types. */
@@ -22,7 +23,7 @@ final class MemberRequests {
     private MemberRequests() {}
 
     static Member toMember(AddQuorumMemberRequest request) {
-        return QuorumMembers.toMember(QuorumMember.newBuilder()
+        return toNewMember(QuorumMember.newBuilder()
                 .setNode(request.getNode())
                 .setHttpsAddress(request.getHttpsAddress())
                 .setGrpcAddress(request.getGrpcAddress())
@@ -32,13 +33,37 @@ final class MemberRequests {
     }
 
     static Member toMember(ReplaceQuorumMemberRequest request) {
-        return QuorumMembers.toMember(QuorumMember.newBuilder()
+        return toNewMember(QuorumMember.newBuilder()
                 .setNode(request.getNode())
                 .setHttpsAddress(request.getHttpsAddress())
                 .setGrpcAddress(request.getGrpcAddress())
                 .setRaftAddress(request.getRaftAddress())
                 .setNodeAddress(request.getNodeAddress())
                 .build());
+    }
+
+    /** Rejects wildcard addresses only in requests, because existing members may have been stored with one. */
+    private static Member toNewMember(QuorumMember requested) {
+        Member member = QuorumMembers.toMember(requested);
+        rejectWildcard("httpsAddress", requested.getHttpsAddress());
+        rejectWildcard("grpcAddress", requested.getGrpcAddress());
+        rejectWildcard("raftAddress", requested.getRaftAddress());
+        rejectWildcard("nodeAddress", requested.getNodeAddress());
+        return member;
+    }
+
+    private static void rejectWildcard(String field, String address) {
+        if (isWildcard(address.substring(0, address.lastIndexOf(':')))) {
+            throw MemberErrors.wildcardAddress(field, address);
+        }
+    }
+
+    private static boolean isWildcard(String host) {
+        try {
+            return InetAddress.ofLiteral(host).isAnyLocalAddress();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     static NodeId parseNodeId(String field, String id) {
