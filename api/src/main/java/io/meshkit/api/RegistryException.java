@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * An exception that carries a registry error: an {@link ErrorCode} with its {@link ErrorDetail}. The transport, server,
  * SDK and CLI throw it, while the state machine returns rejections as values.
  *
- * <p>It records no stack trace unless it has a cause, because rejections are frequent and expected.
+ * <p>Rejections are frequent and expected, so it records a stack trace only if it has a cause or reports an invalid
+ * request, which the caller must find in its code.
  */
 public final class RegistryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -16,7 +17,7 @@ public final class RegistryException extends RuntimeException {
     private final ErrorDetail detail;
 
     public RegistryException(ErrorDetail detail, @Nullable Throwable cause) {
-        super(detail.getCode() + ": " + detail.getMessage(), cause, false, cause != null);
+        super(detail.getCode() + ": " + detail.getMessage(), cause, false, cause != null || detail.getCode().equals(ErrorCode.INVALID_REQUEST.name()));
         this.detail = detail;
     }
 

@@ -32,6 +32,13 @@ class ClientContextTest {
         assertThat(ClientContext.load(directory.resolve("client.yaml"))).isEqualTo(context());
     }
 
+    /** Without a stack trace, Java 17's launcher for source files fails instead of printing the error. */
+    @Test
+    void load_ofAMissingFolder_showsTheCaller() {
+        assertThatThrownBy(() -> ClientContext.load(directory.resolve("missing")))
+                .hasStackTraceContaining(ClientContextTest.class.getName());
+    }
+
     @Test
     void twoCredentials_whichOneCounts_isSaid_butForThePairOfOnePerson() {
         ClientContext made = context();
