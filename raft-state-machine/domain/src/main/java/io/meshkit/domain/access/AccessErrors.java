@@ -51,7 +51,7 @@ final class AccessErrors {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
                 caller.principal() + " may use " + rule.rpcName() + " only on the records that its role bindings cover",
-                "Restrict the request to those records, for example by namespace or cluster, or have an"
+                "Restrict the request to those records, by name, namespace or cluster, or have an"
                         + " administrator grant an unrestricted binding.");
     }
 
