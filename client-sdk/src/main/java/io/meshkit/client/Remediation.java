@@ -10,15 +10,18 @@ import io.meshkit.v1.ErrorDetail;
 public final class Remediation {
     private Remediation() {}
 
-    /** Returns the error's hint followed by advice derived from its other fields, or an empty string. */
+    /**
+     * Returns the error's hint, its current revision and its retry delay, or an empty string. Only an error without a
+     * hint gets advice based on its code, because reads, waits and mutations share codes but need different advice.
+     */
     public static String text(ErrorDetail detail) {
         StringBuilder text = new StringBuilder(detail.getHint());
         ErrorCode code = ErrorCode.ofName(detail.getCode());
-        if (detail.getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN) {
+        if (text.isEmpty() && detail.getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN) {
             appendSentence(
                     text,
                     "The change may have been applied. Retry with the same request id, or read the record to check.");
-        } else if (code.retryable()) {
+        } else if (text.isEmpty() && code.retryable()) {
             appendSentence(text, "Nothing was changed, so it is safe to retry.");
         }
         if (code == ErrorCode.REVISION_MISMATCH && detail.getCurrentRevision() > 0) {

@@ -10,10 +10,18 @@ class RemediationTest {
 
     @Test
     void text_inDoubt_saysHowToSettleIt() {
-        assertThat(Remediation.text(RegistryException.detail(ErrorCode.LEADERSHIP_LOST, "m", "Look there.")
+        assertThat(Remediation.text(RegistryException.detail(ErrorCode.LEADERSHIP_LOST, "m", "")
                         .build()))
-                .isEqualTo("Look there. The change may have been applied. Retry with the same request id, or read the"
+                .isEqualTo("The change may have been applied. Retry with the same request id, or read the"
                         + " record to check.");
+    }
+
+    @Test
+    void text_withHint_addsNoAdviceForTheCode() {
+        for (ErrorCode code : ErrorCode.values()) {
+            assertThat(Remediation.text(RegistryException.detail(code, "m", "Use another backup.").build()))
+                    .isEqualTo("Use another backup.");
+        }
     }
 
     @Test

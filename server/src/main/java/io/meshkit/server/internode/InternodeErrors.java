@@ -79,7 +79,7 @@ final class InternodeErrors {
 
     private static RegistryException notProposed(Replica replica, String message) {
         return new RegistryException(
-                RegistryException.detail(ErrorCode.NO_LEADER, message, "Retry the request. It was not applied.")
+                RegistryException.detail(ErrorCode.NO_LEADER, message, "Retry in a moment.")
                         .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
                         .build());
     }

@@ -180,7 +180,7 @@ final class ConsulErrors {
     }
 
     static RegistryException peerWatchTimedOut() {
-        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "timed out while loading the list of peers", "");
+        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "timed out while loading the list of peers", "To check the quorum, run: omnirelay quorum status");
     }
 
     // Services

@@ -7,6 +7,7 @@ import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionState;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The errors of the {@code mesh clusters} and {@code mesh replication} commands. */
@@ -53,8 +54,17 @@ final class ClusterErrors {
     static RegistryException preflightFailed(String region, List<PreflightCheck> failedChecks) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                region + " cannot be promoted: " + failedChecks.getFirst().getFound(),
-                failedChecks.stream().map(PreflightCheck::getHint).distinct().collect(Collectors.joining("\n")));
+                region + " cannot be promoted:" + listByCheck(failedChecks, PreflightCheck::getFound),
+                failedChecks.size() == 1
+                        ? failedChecks.getFirst().getHint()
+                        : "Resolve each failed check:" + listByCheck(failedChecks, PreflightCheck::getHint));
+    }
+
+    /** Labels the texts of several checks with their names, so that a reader can match findings and hints. */
+    private static String listByCheck(List<PreflightCheck> checks, Function<PreflightCheck, String> text) {
+        return checks.stream()
+                .map(check -> (checks.size() == 1 ? " " : "\n  " + check.getName() + ": ") + text.apply(check))
+                .collect(Collectors.joining());
     }
 
     static RegistryException regionNotFound(String name, List<Region> regions) {

@@ -60,8 +60,9 @@ final class RegionErrors {
         return RegistryException.of(
                 ErrorCode.DEADLINE_EXCEEDED,
                 "the outcome of the failover to " + request.getRegion() + " is not known yet",
-                "The failover continues without this command. See `omnirelay mesh replication status`, or repeat"
-                        + " the command to wait again.");
+                "The failover continues without this command. To see its outcome, run: omnirelay mesh replication"
+                        + " status\nTo wait again, run omnirelay mesh clusters promote " + request.getRegion()
+                        + " with the same options. Do not repeat failback, which would reverse a completed failover.");
     }
 
     static RegistryException failoverAborted(Failover failover) {

@@ -151,9 +151,24 @@ public final class CallErrors {
     static ErrorDetail outcomeUnknown(int attempts, ErrorDetail last) {
         return RegistryException.detail(
                         ErrorCode.DEADLINE_EXCEEDED,
-                        "the outcome of the request is unknown after " + attempts + " attempts; last error: "
+                        "the outcome of the request is unknown after " + attempts + (attempts == 1 ? " attempt" : " attempts") + "; last error: "
                                 + last.getMessage(),
                         last.getHint())
+                .build();
+    }
+
+    /** Adds how to find out whether a change was applied, unless the node's hint already says so. */
+    static ErrorDetail withUnknownOutcomeHint(ErrorDetail detail, boolean hasRequestId) {
+        String hint = detail.getHint();
+        if (hasRequestId && hint.contains("same request id")) {
+            return detail;
+        }
+        String advice = hasRequestId
+                ? "Retry with the same request id, or read the record to check."
+                : "Check the current state before you retry.";
+        // The existing hint comes last, because it may end with a command.
+        return detail.toBuilder()
+                .setHint(("The change may have been applied. " + advice + " " + hint).strip())
                 .build();
     }
 

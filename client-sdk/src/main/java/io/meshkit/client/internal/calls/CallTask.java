@@ -524,6 +524,9 @@ public final class CallTask<Q extends Message, R extends Message>
         } else if (traits.readOnly()) {
             detail = detail.toBuilder().setApplied(Applied.APPLIED_NO).build();
         }
+        if (detail.getApplied() == Applied.APPLIED_UNKNOWN) {
+            detail = CallErrors.withUnknownOutcomeHint(detail, !traits.requestId(request).isEmpty());
+        }
         RegistryException error = new RegistryException(detail);
         finish(
                 new CallReport(method.getBareMethodName(), info, null, detail),
