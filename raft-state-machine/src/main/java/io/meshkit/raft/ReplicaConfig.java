@@ -47,8 +47,11 @@ public record ReplicaConfig(
         Set<NodeId> ids = new HashSet<>();
         Set<String> addresses = new HashSet<>();
         for (Member member : members) {
-            if (!ids.add(member.id()) || !addresses.add(member.address())) {
-                throw new IllegalArgumentException("two members share an id or an address: " + member);
+            if (!ids.add(member.id())) {
+                throw new IllegalArgumentException("two members share the id " + member.id());
+            }
+            if (!addresses.add(member.address())) {
+                throw new IllegalArgumentException("two members share the address " + member.address());
             }
         }
         if (!ids.contains(self)) {

@@ -83,9 +83,15 @@ public final class AccessFile {
             }
         });
         List<Entry> entries = new ArrayList<>();
-        byIndex.forEach(
-                (index, fields) -> entries.add(parseEntry(fileName + ": principals[" + index + "]", fields, problems)));
-        checkUnique(fileName, entries, problems);
+        List<String> labels = new ArrayList<>();
+        byIndex.forEach((index, fields) -> {
+            RawSetting name = fields.get("name");
+            String label = "principals[" + index + "]"
+                    + (name != null && NAME.matcher(name.text()).matches() ? " (" + name.text() + ")" : "");
+            labels.add(label);
+            entries.add(parseEntry(fileName + ": " + label, fields, problems));
+        });
+        checkUnique(fileName, entries, labels, problems);
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
@@ -138,7 +144,7 @@ public final class AccessFile {
         return widestScope;
     }
 
-    private static void checkUnique(String fileName, List<Entry> entries, List<String> problems) {
+    private static void checkUnique(String fileName, List<Entry> entries, List<String> labels, List<String> problems) {
         for (int i = 0; i < entries.size(); i++) {
             for (int j = 0; j < i; j++) {
                 Entry entry = entries.get(i);
@@ -147,8 +153,9 @@ public final class AccessFile {
                 boolean sameToken =
                         entry.tokenHash() != null && MessageDigest.isEqual(entry.tokenHash(), earlierEntry.tokenHash());
                 if (entry.name().equals(earlierEntry.name()) || sameSpiffe || sameToken) {
-                    problems.add(
-                            fileName + ": principals[" + j + "] and [" + i + "] share a name, a SPIFFE id or a token");
+                    String key = sameToken ? "token-sha256" : sameSpiffe ? "SPIFFE id" : "name";
+                    problems.add(fileName + ": " + labels.get(j) + " and " + labels.get(i) + " share the same " + key
+                            + "; give each its own");
                 }
             }
         }

@@ -148,7 +148,9 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
         if (kind.authority.isOnNodes()
                 && (Files.isSameFile(clientTrustPath, config.raftTls().ca())
                         || Files.isSameFile(clientTrustPath, config.bootstrap().serverTrust()))) {
-            throw new IOException("tls.client.ca is also the file of tls.raft.ca or bootstrap.server-trust; the "
+            String setting =
+                    Files.isSameFile(clientTrustPath, config.raftTls().ca()) ? "tls.raft.ca" : "bootstrap.server-trust";
+            throw new IOException("tls.client.ca is also the file of " + setting + "; the "
                     + kind.displayName + " needs separate files");
         }
     }

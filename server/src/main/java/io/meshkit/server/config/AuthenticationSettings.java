@@ -101,7 +101,7 @@ final class AuthenticationSettings {
             return null;
         }
         if (file.isEmpty() == url.isEmpty()) {
-            problems.add(ConfigErrors.noSingleJwksSource());
+            problems.add(file.isEmpty() ? ConfigErrors.missingJwksSource() : ConfigErrors.twoJwksSources());
         }
         if (!url.isEmpty() && !isHttps(url)) {
             problems.add(ConfigErrors.invalidJwksUrl(url));

@@ -118,8 +118,12 @@ final class ConfigErrors {
         return "authentication.jwt.issuer is required when the issuer's keys are configured";
     }
 
-    static String noSingleJwksSource() {
-        return "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given, and not both";
+    static String missingJwksSource() {
+        return "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given";
+    }
+
+    static String twoJwksSources() {
+        return "authentication.jwt.jwks-file and authentication.jwt.jwks-url are both set; remove one";
     }
 
     static String invalidJwksUrl(String url) {

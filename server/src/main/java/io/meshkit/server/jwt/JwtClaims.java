@@ -63,6 +63,9 @@ final class JwtClaims {
         }
         // The configured prefix keeps JWT principals and groups apart from those of other authentication methods.
         String principal = rules.prefix() + stringOrEmpty(claims.getClaim(rules.principalClaim()));
+        if (claims.getClaim(rules.principalClaim()) == null) {
+            throw JwtErrors.missingPrincipal(rules);
+        }
         if (principal.equals(rules.prefix()) || !AccessChecks.isPrincipal(principal)) {
             throw JwtErrors.invalidPrincipal(rules);
         }

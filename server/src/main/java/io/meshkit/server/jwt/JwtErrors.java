@@ -87,9 +87,15 @@ final class JwtErrors {
                         + " which defaults to its cluster.id.");
     }
 
+    static RefusedException missingPrincipal(JwtRules rules) {
+        return new RefusedException(
+                "the JWT has no claim " + rules.principalClaim(),
+                "Get a token with that claim, which the registry uses as the principal name.");
+    }
+
     static RefusedException invalidPrincipal(JwtRules rules) {
         return new RefusedException(
-                "the JWT's claim " + rules.principalClaim() + " is missing or is not a valid principal name",
+                "the JWT's claim " + rules.principalClaim() + " is not a valid principal name",
                 "The claim must have 1 to " + (256 - rules.prefix().length())
                         + " characters (letters, digits and . _ @ : / + = -).");
     }

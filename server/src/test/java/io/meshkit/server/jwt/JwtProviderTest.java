@@ -311,7 +311,7 @@ class JwtProviderTest {
                         "another audience"),
                 Arguments.of("wrong issuer", ISSUER.token(c -> c.issuer(Issuer.NAME + "/")), "another issuer"),
                 Arguments.of("no issuer", ISSUER.token(c -> c.issuer(null)), "another issuer"),
-                Arguments.of("no subject", ISSUER.token(c -> c.subject(null)), "not a valid principal"),
+                Arguments.of("no subject", ISSUER.token(c -> c.subject(null)), "has no claim sub"),
                 Arguments.of(
                         "subject with spaces", ISSUER.token(c -> c.subject("alice root")), "not a valid principal"),
                 Arguments.of(

@@ -108,11 +108,13 @@ final class PolicyErrors {
                 "Specify transports, encodings or both.");
     }
 
-    static Finding invalidTarget(String subject) {
+    static Finding invalidTarget(String subject, Deviation exception) {
         return error(
                 "exception-incomplete",
                 subject,
-                "the exception must apply to one endpoint or one category",
+                exception.endpoint().isEmpty()
+                        ? "the exception has neither an endpoint nor a category"
+                        : "the exception for " + exception.endpoint() + " also has a category",
                 "Specify either endpoint or category, but not both.");
     }
 

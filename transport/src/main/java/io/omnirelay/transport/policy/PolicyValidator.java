@@ -142,7 +142,7 @@ final class PolicyValidator {
 
     private void checkTarget(String subject, Deviation deviation) {
         if (deviation.endpoint().isEmpty() == deviation.category().isEmpty()) {
-            findings.add(PolicyErrors.invalidTarget(subject));
+            findings.add(PolicyErrors.invalidTarget(subject, deviation));
         } else if (deviation.endpoint().isEmpty()) {
             findCategory(subject, deviation.category())
                     .filter(category -> !category.exceptions())

@@ -95,7 +95,7 @@ public final class CertificateChecks {
         String chainPem = material.certificateChainPem();
         String keyPem = material.privateKeyPem();
         if (chainPem == null || keyPem == null) {
-            problems.add(label + " or its key is missing");
+            problems.add(label + (chainPem == null ? " is missing" : " has no private key"));
             return;
         }
         try {

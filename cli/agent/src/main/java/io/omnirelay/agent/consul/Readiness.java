@@ -245,12 +245,15 @@ final class Readiness {
                 "--consul-node-meta",
                 withoutGenerated(settings.nodeMeta()),
                 withoutGenerated(self.textMap("Meta")));
+        if (details.isSet("Watches")) {
+            problems.add("Consul has watches, which bypass this agent. Point them at this agent, and remove them from"
+                    + " Consul's settings.");
+        }
         if (details.isSet("HTTPSAddrs")
-                || details.isSet("Watches")
                 || details.texts("HTTPAddrs").stream().anyMatch(address -> address.startsWith("unix:"))) {
-            problems.add("Consul has watches, or listens on HTTPS or a Unix socket."
-                    + " Clients that use these bypass this agent."
-                    + " Point them at this agent, and remove those settings from Consul.");
+            problems.add("Consul listens on " + (details.isSet("HTTPSAddrs") ? "HTTPS" : "a Unix socket")
+                    + ". Clients that connect there bypass this agent."
+                    + " Point them at this agent, and remove that listener from Consul.");
         }
         ConsulSettings.Dns dns = settings.dns();
         if (!details.isSet("DNSAddrs")) {
@@ -268,8 +271,9 @@ final class Readiness {
                 details.text("DNSDomain").replaceFirst("\\.$", ""));
         compare(problems, "--consul-dns-only-passing", dns.onlyPassing(), details.flag("DNSOnlyPassing"));
         if (details.isSet("DNSRecursors") || details.isSet("DNSAltDomain")) {
-            problems.add("Consul has recursors or an alt_domain, but this agent resolves only names under "
-                    + dns.domain() + ". Let the host's resolver handle the others, and remove those settings.");
+            problems.add("Consul has " + (details.isSet("DNSRecursors") ? "recursors" : "an alt_domain")
+                    + ", but this agent resolves only names under "
+                    + dns.domain() + ". Let the host's resolver handle the others, and remove that setting.");
         }
         return problems;
     }

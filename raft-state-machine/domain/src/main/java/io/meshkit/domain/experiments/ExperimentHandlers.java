@@ -88,7 +88,9 @@ public final class ExperimentHandlers {
                 request.getOptions().getDryRun() && request.getConfirmation().isEmpty();
         if (!requestsConfirmation && !request.getConfirmation().equals(confirmationCode)) {
             return Decision.refuse(Errors.precondition(
-                    "the confirmation code is missing, or belongs to another plan or an earlier experiment",
+                    request.getConfirmation().isEmpty()
+                            ? "the confirmation code is missing"
+                            : "the confirmation code belongs to another plan or an earlier experiment",
                     "Send the request as a dry run to get the current code."));
         }
         return Decision.put(newExperiment

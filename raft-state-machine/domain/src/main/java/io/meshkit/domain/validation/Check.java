@@ -157,7 +157,7 @@ public final class Check {
                 && value.getSeconds() <= 315_576_000_000L
                 && value.getNanos() >= 0
                 && value.getNanos() < 1_000_000_000;
-        return that(valid, () -> Errors.invalidDuration(field));
+        return that(valid, () -> Errors.invalidDuration(field, value.getSeconds() < 0 || value.getNanos() < 0));
     }
 
     /** Checks for a duration between the two limits, both inclusive. */
@@ -284,7 +284,7 @@ public final class Check {
         return that(id >= 0, () -> Errors.negative(field, id));
     }
 
-    private static boolean isKnown(ProtocolMessageEnum value) {
+    static boolean isKnown(ProtocolMessageEnum value) {
         return !value.toString().equals("UNRECOGNIZED");
     }
 

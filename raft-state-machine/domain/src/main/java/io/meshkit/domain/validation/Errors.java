@@ -171,8 +171,8 @@ public final class Errors {
                         + (max == Double.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max) + ".");
     }
 
-    static ErrorDetail invalidDuration(String field) {
-        return invalid(field, field + " is negative or not a valid duration", "Specify a duration such as 5s.");
+    static ErrorDetail invalidDuration(String field, boolean isNegative) {
+        return invalid(field, field + (isNegative ? " is negative" : " is not a valid duration"), "Specify a duration such as 5s.");
     }
 
     static ErrorDetail durationOutOfRange(String field, long ms, long minMs, long maxMs) {
@@ -183,7 +183,7 @@ public final class Errors {
     }
 
     static ErrorDetail missingEnumValue(String field, ProtocolMessageEnum value) {
-        return invalid(field, field + " is missing or unknown", "Use one of: " + enumNames(value) + ".");
+        return invalid(field, field + (Check.isKnown(value) ? " is missing" : " has an unknown value"), "Use one of: " + enumNames(value) + ".");
     }
 
     static ErrorDetail unknownEnumValue(String field, ProtocolMessageEnum value) {
