@@ -54,15 +54,15 @@ final class SessionErrors {
                         .build());
     }
 
-    // --- Worded as in grpc-java, so that all transports report the same ---
+    // --- Unknown methods and malformed messages ---
 
     static Status unknownMethod(String method) {
-        return Status.UNIMPLEMENTED.withDescription("Method not found: " + method);
+        return Status.UNIMPLEMENTED.withDescription("the server has no method " + method);
     }
 
     static StatusRuntimeException malformedMessage(Throwable cause) {
         return Status.INTERNAL
-                .withDescription("Invalid protobuf byte sequence")
+                .withDescription("the message is not valid protobuf")
                 .withCause(cause)
                 .asRuntimeException();
     }

@@ -129,13 +129,19 @@ public final class CallErrors {
                 ? TIMED_OUT
                 : Objects.requireNonNullElse(
                         status.getDescription(), status.getCode().name());
-        String hint = switch (code) {
+        String hint = switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> TIMEOUT_HINT;
-            case LIMIT_EXCEEDED -> "Send or request less data in one call.";
-            default ->
-                status.getCode() == Status.Code.UNIMPLEMENTED
-                        ? "The node probably runs a version that does not support this call. Upgrade the node."
-                        : "Check the node's log, and check the quorum with omnirelay quorum status.";
+            // Causes are not sent over the network, so a status that has one was created in this process.
+            case CANCELLED ->
+                status.getCause() == null ? TIMEOUT_HINT : "The cause is in the client: " + status.getCause();
+            case RESOURCE_EXHAUSTED ->
+                code == ErrorCode.LIMIT_EXCEEDED
+                        ? "Send or request less data in one call."
+                        : "Send fewer concurrent calls.";
+            case UNIMPLEMENTED -> "The node probably runs a version that does not support this call. Upgrade the node.";
+            case UNAVAILABLE -> "Check the connection to the node, and check the quorum with omnirelay quorum status.";
+            case INTERNAL -> "Check any proxy between the client and the node. If there is none, this may be a bug.";
+            default -> "Check the node's log, and check the quorum with omnirelay quorum status.";
         };
         return RegistryException.detail(code, "node " + node.endpoint() + ": " + description, hint)
                 .build();

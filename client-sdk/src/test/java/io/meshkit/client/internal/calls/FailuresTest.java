@@ -26,6 +26,25 @@ class FailuresTest {
     }
 
     @Test
+    void failureInTheClient_reportsItsCause() {
+        Status status = Status.CANCELLED.withCause(new IllegalStateException("cannot encode"));
+
+        assertThat(Failures.fromStatus(status, null, node).detail().getHint())
+                .isEqualTo("The cause is in the client: java.lang.IllegalStateException: cannot encode");
+    }
+
+    @Test
+    void unknownOutcome_suggestsTheRequestIdOnce_andOnlyIfThereIsOne() {
+        var timeout = Failures.responseTimeout(node).detail();
+        var advised = CallErrors.withUnknownOutcomeHint(timeout, true);
+
+        assertThat(CallErrors.withUnknownOutcomeHint(advised, true).getHint()).containsOnlyOnce("same request id");
+        assertThat(CallErrors.withUnknownOutcomeHint(timeout, false).getHint())
+                .contains("may have been applied")
+                .doesNotContain("request id");
+    }
+
+    @Test
     void handshakeThatTimesOut_isAnOutage() {
         Failure failure = failure(new SslHandshakeTimeoutException("handshake timed out after 10000ms"));
 

@@ -126,7 +126,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         }
         Compressor codec = CompressorRegistry.getDefaultInstance().lookupCompressor(name);
         if (codec == null) {
-            throw new IllegalArgumentException("Unable to find compressor by name " + name);
+            throw new IllegalArgumentException("no compressor is registered for the encoding " + name);
         }
         return codec == Codec.Identity.NONE ? null : codec;
     }

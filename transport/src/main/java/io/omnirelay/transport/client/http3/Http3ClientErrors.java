@@ -105,19 +105,19 @@ final class Http3ClientErrors {
         return Status.INTERNAL.withDescription("the response ended in the middle of a message");
     }
 
-    // --- Worded as in grpc-java, so that all transports report the same ---
+    // --- Shutdown and compression ---
 
     static Status channelShutDown() {
-        return Status.UNAVAILABLE.withDescription("Channel shutdown invoked");
+        return Status.UNAVAILABLE.withDescription("the client has closed its channel to the server");
     }
 
     static Status channelShutDownNow() {
-        return Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked");
+        return Status.UNAVAILABLE.withDescription("the client closed its channel before the call completed");
     }
 
     static StatusRuntimeException unknownEncoding(CharSequence encoding) {
         return Status.INTERNAL
-                .withDescription("Can't find decompressor for " + encoding)
+                .withDescription("the response is compressed with " + encoding + ", which this client does not support")
                 .asRuntimeException();
     }
 }

@@ -38,7 +38,7 @@ final class ClientSessionErrors {
 
     static Status encodingFailed(Throwable cause) {
         return Status.CANCELLED
-                .withDescription("failed to encode the request message")
+                .withDescription("the client failed to encode the request message")
                 .withCause(cause);
     }
 }

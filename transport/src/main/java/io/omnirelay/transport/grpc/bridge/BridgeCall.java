@@ -171,7 +171,7 @@ final class BridgeCall<Q, R> extends AbstractCall<Q, R> {
         }
         Compressor namedCompressor = CompressorRegistry.getDefaultInstance().lookupCompressor(name);
         if (namedCompressor == null) {
-            throw new IllegalArgumentException("Unable to find compressor by name " + name);
+            throw new IllegalArgumentException("no compressor is registered for the encoding " + name);
         }
         compressor = namedCompressor == Codec.Identity.NONE ? null : namedCompressor;
     }

@@ -157,7 +157,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
         if (method == null) {
             reject(
                     HttpResponseStatus.OK,
-                    Status.UNIMPLEMENTED.withDescription("Method not found: "
+                    Status.UNIMPLEMENTED.withDescription("the server has no method "
                             + request.uri().substring(request.uri().startsWith("/") ? 1 : 0)));
             return;
         }

@@ -37,11 +37,11 @@ final class WireErrors {
                 .asRuntimeException();
     }
 
-    // --- Worded as in grpc-java, so that all transports report the same ---
+    // --- Framing ---
 
     static StatusRuntimeException malformedFrameHeader() {
         return Status.INTERNAL
-                .withDescription("gRPC frame header malformed: reserved bits not zero")
+                .withDescription("the data is not a gRPC message: its first byte must be 0 or 1")
                 .asRuntimeException();
     }
 

@@ -88,17 +88,17 @@ final class CallErrors {
                 .asRuntimeException();
     }
 
-    // --- Worded as in grpc-java, so that all transports report the same ---
+    // --- Service failures and compression ---
 
     static StatusRuntimeException serviceFailed() {
         return Status.UNKNOWN
-                .withDescription("Application error processing RPC")
+                .withDescription("the call failed unexpectedly in the server")
                 .asRuntimeException();
     }
 
     static StatusRuntimeException unknownEncoding(String encoding) {
         return Status.UNIMPLEMENTED
-                .withDescription("Can't find decompressor for " + encoding)
+                .withDescription("the request is compressed with " + encoding + ", which the server does not support")
                 .asRuntimeException();
     }
 
