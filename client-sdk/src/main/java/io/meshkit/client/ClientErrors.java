@@ -132,7 +132,8 @@ final class ClientErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "config " + name + " does not bind to " + type.getSimpleName() + ": " + cause.getMessage(),
-                "Correct the document, or restore an earlier version with omnirelay mesh config rollback.",
+                "Change the document or the class " + type.getSimpleName() + " so that they match. To restore an"
+                        + " earlier version of the document, use omnirelay mesh config rollback.",
                 cause);
     }
 

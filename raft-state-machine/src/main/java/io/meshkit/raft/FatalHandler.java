@@ -57,7 +57,7 @@ public interface FatalHandler {
         String message =
                 "Member " + self + " was removed from the quorum; it is stopping, and cannot restart under this id";
         LoggerFactory.getLogger(FatalHandler.class).error(message);
-        System.err.println(message + ". To bring it back, empty its data directory and add it under a new id.");
+        System.err.println(message + ". To bring it back, move its data directory aside and add it under a new id.");
         Runtime.getRuntime().halt(REMOVED_STATUS);
     }
 }

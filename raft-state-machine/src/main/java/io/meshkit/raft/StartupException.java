@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class StartupException extends Exception {
     /** The advice for a member whose data are damaged or lost. */
     public static final String LOST_DATA_HINT =
-            "Restore the whole data directory, or empty it. Then start the node while the other"
-                    + " members are serving. A node without data rejoins automatically and copies their"
-                    + " data.";
+            "If omnirelay quorum status shows that a majority is serving without this node, move its data directory"
+                    + " aside and start it: it rejoins automatically and copies their data. Otherwise keep the"
+                    + " directory, and see docs/operations/recovery.md.";
 
     private static final long serialVersionUID = 1L;
 
@@ -46,7 +46,7 @@ public final class StartupException extends Exception {
     public static StartupException removed(NodeId self) {
         return new StartupException(
                 self + " was removed from the quorum",
-                "Empty its data directory, and add it under a node id that has never been used.",
+                "To bring it back, move its data directory aside, and add it under a node id that has never been used.",
                 FatalHandler.REMOVED_STATUS,
                 null);
     }

@@ -139,7 +139,7 @@ class PolicyTest {
         assertThat(call(second, ADMIN_TOKEN, "POST", "/meshkit/shards", shard.formatted("s2"), 422)
                         .body())
                 .contains("LIMIT_EXCEEDED")
-                .contains("namespace orders has 1 shards; its quota is 1");
+                .contains("namespace orders has 1 shard; its quota is 1");
         assertThat(call(first, ADMIN_TOKEN, "GET", "/meshkit/quotas/*", "", 200).body())
                 .contains("\"shardsMax\":5");
         assertThat(call(first, ADMIN_TOKEN, "GET", "/meshkit/capacity", "", 200).body())

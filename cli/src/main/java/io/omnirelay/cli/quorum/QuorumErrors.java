@@ -174,7 +174,7 @@ final class QuorumErrors {
         return RegistryException.of(
                 ErrorCode.NOT_FOUND,
                 "no quorum in " + regions.directory() + ": the files of all its regions are missing",
-                "Delete the directory, or specify another one with --data.");
+                "Move the directory aside, or specify another one with --data.");
     }
 
     static RegistryException noQuorumWithCaKey(Layout layout) {

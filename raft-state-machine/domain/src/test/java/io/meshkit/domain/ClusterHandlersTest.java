@@ -189,7 +189,7 @@ class ClusterHandlersTest {
                         "delete: has peers",
                         Make.deleteCluster("c"),
                         PRECONDITION_FAILED,
-                        "has 1 peers",
+                        "has 1 peer",
                         PASSIVE,
                         Make.register(
                                 Peer.newBuilder().setId("p").setClusterId("c").build())),
@@ -197,7 +197,7 @@ class ClusterHandlersTest {
                         "delete: depended on",
                         Make.deleteCluster("c"),
                         PRECONDITION_FAILED,
-                        "1 clusters depend on",
+                        "a dependency of 1 cluster",
                         PASSIVE,
                         Make.create(Make.descriptor("d").addDependencies("c").build())));
     }

@@ -232,6 +232,6 @@ class OwnershipTest {
         claim("a", leaseA, 1);
         registry.mutate(Make.assign(ShardFleet.NS, "s", "b"));
         registry.mutate(Make.drain("a"));
-        assertThat(registry.mutate(Make.drained("a")).error().getMessage()).contains("still holds 1 shards");
+        assertThat(registry.mutate(Make.drained("a")).error().getMessage()).endsWith("still holds 1 shard");
     }
 }

@@ -172,7 +172,7 @@ class PeerHandlersTest {
                         "drained: owns a shard",
                         Make.drained("p"),
                         PRECONDITION_FAILED,
-                        "owns 1 shards and is the leader of 0",
+                        "owns 1 shard and is the leader of 0",
                         P,
                         Make.shard("ns", "s", "p"),
                         Make.drain("p")),

@@ -92,7 +92,7 @@ final class InstallFinisher {
         } catch (IOException | RuntimeException e) {
             LOG.warn(
                     "Failed to finish installing the downloaded snapshot; will retry. This node cannot"
-                            + " catch up with the leader until then. If this repeats, restart it",
+                            + " catch up with the leader until then. If this repeats, restart this node",
                     e);
         }
     }

@@ -80,7 +80,7 @@ public final class HistoryWatch {
         if (isMajorityWithout(leader, localRevision)) {
             fatalHandler.fatal(
                     message
-                            + ". Keep a copy of this node's data directory if you need those changes, then empty it and"
+                            + ". Move this node's data directory aside, which preserves those changes, and"
                             + " start the node again: it then rejoins and copies the data from the other members",
                     new IllegalStateException("the histories of this node and the leader have diverged"));
         } else {

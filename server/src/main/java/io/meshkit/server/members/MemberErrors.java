@@ -16,7 +16,7 @@ import java.util.List;
 /** Creates the errors of membership changes, rejoining and upgrades. */
 final class MemberErrors {
     private static final String NEW_ID_HINT =
-            "Empty the node's data directory," + " and add it under an id that has never been used in this quorum.";
+            "Move the node's data directory aside," + " and add it under an id that has never been used in this quorum.";
     private static final String STATUS_HINT = "To check the members, run: omnirelay quorum status";
 
     private MemberErrors() {}
@@ -152,7 +152,7 @@ final class MemberErrors {
         return new StartupException(
                 self + " cannot join as a new node: it is or was a member of the quorum,"
                         + " but its data directory is empty",
-                "Restore the directory, or remove the member and join under an id that has never been"
+                "Check that the right volume is mounted. If the data is lost, remove the member and join under an id that has never been"
                         + " used in this quorum.");
     }
 

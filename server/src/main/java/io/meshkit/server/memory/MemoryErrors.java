@@ -12,7 +12,10 @@ final class MemoryErrors {
 
     static StartupException startFailed(Exception cause) {
         return new StartupException(
-                FileErrors.describe(cause), "Check the registry's settings, and that its ports are free.", cause);
+                "the in-memory registry cannot start: " + FileErrors.describe(cause),
+                cause instanceof IllegalArgumentException
+                        ? "Correct the registry's settings."
+                        : "Check that its ports are free, and that it can access its files.", cause);
     }
 
     static StartupException notReady() {

@@ -97,7 +97,7 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
 
     private void reportUntilStopped(DamageReport report) throws StartupException {
         String nextSteps = "The member has replaced its data " + REPAIRS_PER_DAY_MAX + " times within a day, and stays"
-                + " down. Stop it, replace its disk, and start it with an empty data directory";
+                + " down. If a majority is serving without it, stop it, replace its disk, and start it with an empty data directory";
         LOG.error("CORRUPTION: {}. {}", report.finding(), nextSteps);
         try {
             while (true) {

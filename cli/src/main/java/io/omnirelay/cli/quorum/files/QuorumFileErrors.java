@@ -46,7 +46,7 @@ final class QuorumFileErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 directory + (Files.isSymbolicLink(directory) ? " is a symbolic link" : " belongs to another user")
                         + ", so the member's key cannot be stored there",
-                "Remove it, or specify another directory with --data.");
+                "Move it aside, or specify another directory with --data.");
     }
 
     // Certificates

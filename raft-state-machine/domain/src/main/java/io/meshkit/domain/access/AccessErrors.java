@@ -141,7 +141,7 @@ final class AccessErrors {
 
     static ErrorDetail roleInUse(Role role, int bindingCount) {
         return Errors.precondition(
-                "role " + role.getName() + " is still used by " + IndexScans.formatCount(bindingCount) + " bindings",
+                "role " + role.getName() + " is still used by " + IndexScans.formatCount(bindingCount, "binding"),
                 "Revoke its bindings first.");
     }
 

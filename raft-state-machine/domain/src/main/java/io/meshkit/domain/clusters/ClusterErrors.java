@@ -54,15 +54,15 @@ final class ClusterErrors {
 
     static ErrorDetail hasPeers(String id, int peerCount) {
         return Errors.precondition(
-                "cluster " + id + " cannot be deleted, because it has " + IndexScans.formatCount(peerCount) + " peers",
+                "cluster " + id + " cannot be deleted, because it has " + IndexScans.formatCount(peerCount, "peer"),
                 "Deregister its peers or move them to another cluster first.");
     }
 
     static ErrorDetail hasDependents(int dependentCount, String id) {
         return Errors.precondition(
-                IndexScans.formatCount(dependentCount) + " clusters depend on cluster " + id
-                        + ", so it cannot be deleted",
-                "Remove it from their dependencies first.");
+                "cluster " + id + " cannot be deleted, because it is a dependency of "
+                        + IndexScans.formatCount(dependentCount, "cluster"),
+                "Remove it from the dependencies of other clusters first.");
     }
 
     static ErrorDetail automaticFailoverForbidden(Message operation, Cluster cluster, String principal) {

@@ -41,7 +41,7 @@ final class PeerErrors {
     static ErrorDetail tooManyPeers(long count, long max) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the registry has " + count + " peers, and its limit is " + max,
+                "the registry has " + count + (count == 1 ? " peer" : " peers") + ", and its limit is " + max,
                 "Deregister peers that are no longer needed, or raise limits.peers-max on every node.");
     }
 
@@ -58,14 +58,14 @@ final class PeerErrors {
 
     static ErrorDetail holdsShards(String peer, int heldCount) {
         return Errors.precondition(
-                "peer " + peer + " still holds " + IndexScans.formatCount(heldCount) + " shards",
+                "peer " + peer + " still holds " + IndexScans.formatCount(heldCount, "shard"),
                 "Wait until its worker has released them, or its lease has expired.");
     }
 
     static ErrorDetail ownsShards(String peer, int ownedCount, int ledCount) {
         return Errors.precondition(
-                "peer " + peer + " still owns " + IndexScans.formatCount(ownedCount) + " shards and is the leader of "
-                        + IndexScans.formatCount(ledCount) + " shards",
+                "peer " + peer + " still owns " + IndexScans.formatCount(ownedCount, "shard") + " and is the leader of "
+                        + IndexScans.formatCount(ledCount, "shard"),
                 "Assign its shards to other peers first.");
     }
 }

@@ -55,7 +55,7 @@ final class RestoreErrors {
 
     static ErrorDetail registryNotEmpty(long existingRecordCount) {
         return Errors.precondition(
-                "the registry is not empty: it holds " + existingRecordCount + " records",
+                "the registry is not empty: it holds " + existingRecordCount + (existingRecordCount == 1 ? " record" : " records"),
                 "Restore into a new quorum. To replace the existing records instead, run:"
                         + " omnirelay mesh backup restore --replace");
     }

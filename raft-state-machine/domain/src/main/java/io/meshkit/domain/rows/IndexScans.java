@@ -80,8 +80,8 @@ public final class IndexScans {
         return expiredNames;
     }
 
-    /** Formats a count for a message, as "1000 or more" if it reached the limit. */
-    public static String formatCount(int rows) {
-        return rows < COUNT_MAX ? Integer.toString(rows) : COUNT_MAX + " or more";
+    /** Formats a count for a message, such as "1 peer", or "1000 or more peers" if it reached the limit. */
+    public static String formatCount(int rows, String noun) {
+        return rows < COUNT_MAX ? rows + " " + noun + (rows == 1 ? "" : "s") : COUNT_MAX + " or more " + noun + "s";
     }
 }

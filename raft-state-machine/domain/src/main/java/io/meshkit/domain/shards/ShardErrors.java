@@ -61,7 +61,7 @@ final class ShardErrors {
     static ErrorDetail quotaReached(String namespace, long shards, NamespaceQuota quota) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "namespace " + namespace + " has " + shards + " shards; "
+                "namespace " + namespace + " has " + shards + (shards == 1 ? " shard; " : " shards; ")
                         + (quota.getNamespace().equals(namespace) ? "its" : "the default") + " quota is "
                         + quota.getShardsMax(),
                 "Delete shards that are no longer needed, or have an administrator run: omnirelay mesh quotas put "

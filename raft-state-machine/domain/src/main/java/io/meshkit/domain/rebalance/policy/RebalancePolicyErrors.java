@@ -22,7 +22,7 @@ final class RebalancePolicyErrors {
         return Errors.invalid(
                 field,
                 field + " is set, but the policy assigns shards to workers, not to peers",
-                "Set owners to PEERS, or omit this field.");
+                "Set owners to PEERS (--owners peers in the CLI), or omit this field.");
     }
 
     static ErrorDetail preferredAndExcluded(Collection<String> nodes) {
