@@ -113,7 +113,7 @@ class RegistryServerTest {
                 .contains("--set: limits.slow-request-ms: 'soon' is not a whole number of ms")
                 .contains("tls.client: the certificate of ")
                 .contains("none.pem: no such file")
-                .contains("access.yaml: principals[0]: spiffe or token-sha256 must be given");
+                .contains("access.yaml: principals[0] (ada): spiffe or token-sha256 must be given");
         assertThat(directory.resolve("node-1/data")).doesNotExist();
     }
 

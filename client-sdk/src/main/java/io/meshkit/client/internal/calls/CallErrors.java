@@ -169,7 +169,8 @@ public final class CallErrors {
         if (hasRequestId && hint.contains("same request id")) {
             return detail;
         }
-        String advice = hasRequestId
+        // A retry would only get the same oversized response again.
+        String advice = hasRequestId && ErrorCode.ofName(detail.getCode()) != ErrorCode.LIMIT_EXCEEDED
                 ? "Retry with the same request id, or read the record to check."
                 : "Check the current state before you retry.";
         // The existing hint comes last, because it may end with a command.

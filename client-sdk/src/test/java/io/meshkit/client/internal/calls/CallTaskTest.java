@@ -94,6 +94,8 @@ class CallTaskTest {
 
         assertThat(failure(mutation).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
         assertThat(failure(mutation).detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
+        assertThat(failure(mutation).detail().getHint())
+                .startsWith("The change may have been applied. Check the current state");
         assertThat(calls.attempts()).isOne();
     }
 
