@@ -166,7 +166,8 @@ public final class CallErrors {
     /** Adds how to find out whether a change was applied, unless the node's hint already says so. */
     static ErrorDetail withUnknownOutcomeHint(ErrorDetail detail, boolean hasRequestId) {
         String hint = detail.getHint();
-        if (hasRequestId && hint.contains("same request id")) {
+        // Remediation gives the same advice for an error without a hint.
+        if (hasRequestId && (hint.isEmpty() || hint.contains("same request id"))) {
             return detail;
         }
         // A retry would only get the same oversized response again.
