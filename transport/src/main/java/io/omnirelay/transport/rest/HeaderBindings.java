@@ -35,21 +35,22 @@ record HeaderBindings(List<HeaderField> fields) {
     }
 
     /**
-     * Sets the fields that are still unset from their headers.
+     * Sets the fields that are still unset from their headers. Last-Event-ID also replaces a value from the URL,
+     * because an EventSource reconnects to its original URL and sends its newer position in that header.
      *
      * @throws RegistryException INVALID_REQUEST for an invalid value
      */
     void fill(Message.Builder request, HttpHeaders headers) {
         for (HeaderField binding : fields) {
             List<String> values = headers.getAll(binding.header());
-            if (!values.isEmpty() && !binding.path().isSet(request)) {
+            if (values.isEmpty()) {
+                continue;
+            }
+            String value = String.join(", ", values).trim();
+            boolean overrides = binding.header().equals("last-event-id") && !value.isEmpty();
+            if (overrides || !binding.path().isSet(request)) {
                 try {
-                    binding.path()
-                            .set(
-                                    request,
-                                    decodeHeader(
-                                            binding.header(),
-                                            String.join(", ", values).trim()));
+                    binding.path().set(request, decodeHeader(binding.header(), value));
                 } catch (IllegalArgumentException e) {
                     throw RestErrors.invalidHeader(binding, e);
                 }
