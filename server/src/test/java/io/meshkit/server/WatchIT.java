@@ -262,7 +262,7 @@ class WatchIT {
         try (Rest rest = new Rest(quorum, "node-1")) {
             HttpResponse<String> whole =
                     rest.call(QuorumFiles.ADMIN_TOKEN, "GET", "/meshkit/peers:watch?untilSynced=true&id=peer-1", "");
-            assertThat(whole.headers().firstValue("content-type")).hasValue("text/event-stream");
+            assertThat(whole.headers().firstValue("content-type")).hasValue("text/event-stream; charset=utf-8");
             assertThat(whole.body())
                     .startsWith("retry: 2000\n\nid: \nevent: opened\ndata: {\"resumeToken\":\"\"")
                     .contains("event: state\n")

@@ -39,7 +39,7 @@ class EventStreamTest {
         HttpResponse<Stream<String>> response =
                 client.send(watch("?count=300").version(version).build(), BodyHandlers.ofLines());
 
-        assertThat(response.headers().firstValue("content-type")).hasValue("text/event-stream");
+        assertThat(response.headers().firstValue("content-type")).hasValue("text/event-stream; charset=utf-8");
         assertThat(response.headers().firstValue("x-omnirelay-transport")).isPresent();
         assertThat(response.body().filter(line -> line.startsWith("data: {\"etag\":\"\",\"revision\":")))
                 .hasSize(300)
@@ -59,7 +59,7 @@ class EventStreamTest {
                 BodyHandlers.ofLines());
 
         assertThat(response.statusCode()).isEqualTo(200);
-        assertThat(response.headers().firstValue("content-type")).hasValue("text/event-stream");
+        assertThat(response.headers().firstValue("content-type")).hasValue("text/event-stream; charset=utf-8");
         try (Stream<String> lines = response.body()) {
             assertThat(lines.findFirst()).hasValue("retry: 2000");
         }

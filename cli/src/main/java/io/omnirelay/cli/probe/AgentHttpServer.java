@@ -37,7 +37,7 @@ final class AgentHttpServer {
                 () -> Json.indented(ProbeResults.newBuilder()
                         .addAllResults(scheduler.latest())
                         .build()));
-        route(server, "/metrics", "text/plain; version=0.0.4", () -> metrics(scheduler.latest()));
+        route(server, "/metrics", "text/plain; version=0.0.4; charset=utf-8", () -> metrics(scheduler.latest()));
         server.setExecutor(Thread::startVirtualThread);
         server.start();
     }

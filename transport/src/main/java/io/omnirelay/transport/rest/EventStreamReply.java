@@ -63,7 +63,8 @@ final class EventStreamReply implements RestReply {
         }
         started = true;
         HttpHeaders responseHeaders = DefaultHttpHeadersFactory.headersFactory().newHeaders();
-        responseHeaders.set(HttpHeaderNames.CONTENT_TYPE, MediaTypes.EVENT_STREAM);
+        // Without a charset, some HTTP clients read every text type as ISO 8859-1.
+        responseHeaders.set(HttpHeaderNames.CONTENT_TYPE, MediaTypes.EVENT_STREAM + "; charset=utf-8");
         responseHeaders.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
         CallHeaders.copyToHeaders(headers, responseHeaders);
         CallHeaders.copyToHeaders(trailers, responseHeaders);

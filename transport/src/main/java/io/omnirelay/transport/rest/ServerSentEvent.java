@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.options.Annotations;
 import io.omnirelay.transport.EncodedMessage;
+import io.omnirelay.transport.internal.UnicodeLineBreaks;
 import io.omnirelay.transport.json.ProtoJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class ServerSentEvent {
     }
 
     static byte[] error(String problem) {
-        return utf8("event: error\ndata: " + problem + "\n\n");
+        return utf8("event: error\ndata: " + UnicodeLineBreaks.escape(problem) + "\n\n");
     }
 
     private static byte[][] parts(@Nullable String id, @Nullable String name, List<byte[]> json) {
@@ -53,7 +54,7 @@ final class ServerSentEvent {
         }
         List<byte[]> parts = new ArrayList<>(json.size() + 2);
         parts.add(utf8(head.append("data: ").toString()));
-        parts.addAll(json);
+        json.forEach(part -> parts.add(UnicodeLineBreaks.escape(part)));
         parts.add(END);
         return parts.toArray(byte[][]::new);
     }

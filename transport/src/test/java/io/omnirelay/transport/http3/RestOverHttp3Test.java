@@ -39,7 +39,7 @@ class RestOverHttp3Test extends RestOnEveryTransportContract {
                 client.beginning(head, "retry: 2000\n\n".length()).get(30, TimeUnit.SECONDS);
 
         assertThat(begun.status()).isEqualTo(200);
-        assertThat(begun.headers()).containsEntry("content-type", "text/event-stream");
+        assertThat(begun.headers()).containsEntry("content-type", "text/event-stream; charset=utf-8");
         assertThat(begun.body()).isEqualTo("retry: 2000\n\n");
     }
 

@@ -110,7 +110,7 @@ class FlupkeIT {
                             .build(),
                     BodyHandlers.ofString());
 
-            assertThat(answer.headers().firstValue("content-type")).hasValue("text/event-stream");
+            assertThat(answer.headers().firstValue("content-type")).hasValue("text/event-stream; charset=utf-8");
             assertThat(answer.body().lines().filter(line -> line.startsWith("data: ")))
                     .hasSize(3);
         }

@@ -9,6 +9,11 @@ import org.junit.jupiter.api.Test;
 
 class JsonTextTest {
     @Test
+    void quote_escapesUnicodeLineBreaks() {
+        assertThat(JsonText.quote("\u0085\u2028\u2029")).isEqualTo("\"\\u0085\\u2028\\u2029\"");
+    }
+
+    @Test
     void quote_anyText_isReadBack() throws IOException {
         StringBuilder all = new StringBuilder("é😀");
         for (char c = 0; c < 0x80; c++) {

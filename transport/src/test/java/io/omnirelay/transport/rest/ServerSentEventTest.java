@@ -11,6 +11,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerSentEventTest {
     private static String text(Object message) {
@@ -50,6 +52,19 @@ class ServerSentEventTest {
     @Test
     void plainMessage_ofAnotherKind_isDataAlone() {
         assertThat(text(ReadInfo.newBuilder().setRevision(3).build())).startsWith("data: {\"revision\":3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0085", "2028", "2029"})
+    void unicodeLineBreak_isEscaped(String hex) {
+        String value = "Åre" + (char) Integer.parseInt(hex, 16);
+        String json = "\"" + value + "\"";
+        String escaped = "\"Åre\\u" + hex + "\"";
+
+        assertThat(text(ReadInfo.newBuilder().setNode(value).build())).contains(escaped);
+        assertThat(text(new EncodedMessage(List.of(), () -> List.of(utf8(json)), "", "change")))
+                .contains(escaped);
+        assertThat(ServerSentEvent.error(json)).asString(StandardCharsets.UTF_8).contains(escaped);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.output;
 
 import com.google.protobuf.Message;
+import io.omnirelay.transport.internal.UnicodeLineBreaks;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.YamlWriter;
 import io.omnirelay.transport.json.JsonText;
@@ -23,7 +24,7 @@ public final class Json {
 
     /** Returns single-line JSON that includes default values. */
     public static String singleLine(Message message) {
-        return JsonWriter.compact(message);
+        return UnicodeLineBreaks.escape(JsonWriter.compact(message));
     }
 
     /** Returns YAML that includes default values. The text ends with a line feed. */
