@@ -48,6 +48,17 @@ class OpenApiTest {
     }
 
     @Test
+    void structAndListValue_allowAnyContent() throws Exception {
+        DescriptorProto.Builder ask = message("Ask");
+        nested(ask, "struct", ".google.protobuf.Struct");
+        nested(ask, "list", ".google.protobuf.ListValue");
+        verb("Put", HttpRule.newBuilder().setPost("/put").setBody("*"));
+        Object schemas = at(document(), "components", "schemas");
+        assertThat(object(at(schemas, "google.protobuf.Struct"))).containsEntry("additionalProperties", true);
+        assertThat(object(at(schemas, "google.protobuf.ListValue"))).containsEntry("items", Map.of());
+    }
+
+    @Test
     void schemas_numbers_haveTheRangesThatAreServed() throws Exception {
         DescriptorProto.Builder ask = message("Ask");
         field(ask, "a_uint32", Type.TYPE_UINT32);
