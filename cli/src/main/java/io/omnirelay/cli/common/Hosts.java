@@ -2,7 +2,7 @@ package io.omnirelay.cli.common;
 
 import com.google.common.net.InetAddresses;
 import io.meshkit.api.RegistryException;
-import java.net.InetAddress;
+import io.meshkit.domain.services.HostPort;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -34,16 +34,8 @@ public final class Hosts {
 
     /** Rejects 0.0.0.0 and :: in any spelling. A node can listen on them, but others cannot reach it there. */
     public static void rejectWildcard(String host) {
-        if (isWildcard(host)) {
+        if (HostPort.isWildcard(host)) {
             throw CommonErrors.wildcardHost(host);
-        }
-    }
-
-    private static boolean isWildcard(String host) {
-        try {
-            return InetAddress.ofLiteral(host).isAnyLocalAddress();
-        } catch (IllegalArgumentException e) {
-            return false;
         }
     }
 

@@ -17,6 +17,7 @@ import io.omnirelay.cli.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,6 +99,24 @@ class ServiceMonitorTest {
         }
 
         assertThat(peer("d")).isEqualTo(working);
+    }
+
+    @Test
+    void unusableAddress_isAcceptedWithAWarning() {
+        Peer.Builder peer = description("e").toBuilder();
+        for (String address : List.of("0.0.0.0:80", "[::]:80", "127.0.0.256:80", "127.0.0.1:80", "localhost:80")) {
+            peer.addEndpointsBuilder().setTransport("http").setAddress(address);
+        }
+        List<String> log = new ArrayList<>();
+
+        LocalService.verify(List.of(new LocalService(peer.build(), Duration.ofMinutes(1), List.of())), client, log::add);
+
+        assertThat(log)
+                .filteredOn(line -> line.contains("gets no calls"))
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("e: warning: the endpoint 0.0.0.0:80"),
+                        line -> assertThat(line).contains("[::]:80"),
+                        line -> assertThat(line).contains("127.0.0.256:80"));
     }
 
     private static ServiceMonitor monitor(String id, String command) {

@@ -1,12 +1,12 @@
 package io.meshkit.server.members;
 
+import io.meshkit.domain.services.HostPort;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
-import java.net.InetAddress;
 import java.util.List;
 
 /** Validates requests to add, replace or remove a Raft member, and converts them to Raft's types. */
@@ -53,16 +53,8 @@ final class MemberRequests {
     }
 
     private static void rejectWildcard(String field, String address) {
-        if (isWildcard(address.substring(0, address.lastIndexOf(':')))) {
+        if (HostPort.isWildcard(address.substring(0, address.lastIndexOf(':')))) {
             throw MemberErrors.wildcardAddress(field, address);
-        }
-    }
-
-    private static boolean isWildcard(String host) {
-        try {
-            return InetAddress.ofLiteral(host).isAnyLocalAddress();
-        } catch (IllegalArgumentException e) {
-            return false;
         }
     }
 

@@ -4,14 +4,17 @@ import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.domain.services.HostPort;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.ProbeSpec;
 import io.meshkit.v1.RegisterPeerRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * A service on this machine that {@code mesh run} or {@code mesh agent} supervises: the peer record (service instance)
@@ -19,6 +22,9 @@ import java.util.function.Consumer;
  */
 public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks) {
     public static final String LEASE_TTL_DEFAULT = "15s";
+
+    /** The registry refuses an address of any other form. */
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.+]|[^\\[:]+):[0-9]{1,5}");
 
     private static final Duration VERIFY_TIMEOUT = Duration.ofSeconds(5);
 
@@ -58,6 +64,17 @@ public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks)
         return peer.getId();
     }
 
+    /** The registry accepts these addresses, but leaves them out of discovery. */
+    private void warnOfUnusableAddresses(Consumer<String> log) {
+        for (PeerEndpoint endpoint : peer.getEndpointsList()) {
+            String address = endpoint.getAddress();
+            if (HOST_AND_PORT.matcher(address).matches() && HostPort.of(address).kind() == HostPort.Kind.UNUSABLE) {
+                log.accept(id() + ": warning: the endpoint " + address + " gets no calls, because its address is a"
+                        + " wildcard or malformed; use an address that clients can reach");
+            }
+        }
+    }
+
     /**
      * Finds out with dry runs whether the registry would accept the services. An outage of the registry is only
      * logged, because it must not keep a service from starting.
@@ -65,6 +82,7 @@ public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks)
      * @throws RegistryException if the registry refuses a description or the credential
      */
     static void verify(List<LocalService> services, MeshKitClient client, Consumer<String> log) {
+        services.forEach(service -> service.warnOfUnusableAddresses(log));
         Duration deadline = client.settings().deadline();
         for (LocalService service : services) {
             try {

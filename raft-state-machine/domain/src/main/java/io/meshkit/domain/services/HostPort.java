@@ -21,6 +21,9 @@ public record HostPort(String host, int port, Kind kind) {
     private static final Pattern NAME =
             Pattern.compile("([a-z0-9_-]{1,63}\\.(?!$))*+(?=[0-9_-]*[a-z])[a-z0-9_-]{1,63}\\.?");
 
+    private static final Pattern IPV4_WILDCARD = Pattern.compile("0+(\\.0+){0,3}");
+    private static final List<String> IPV6_WILDCARDS = List.of("0:0:0:0:0:0:0:0", "0:0:0:0:0:ffff:0:0");
+
     private static final int IPV6_GROUP_COUNT = 8;
 
     public enum Kind {
@@ -42,6 +45,14 @@ public record HostPort(String host, int port, Kind kind) {
             return new HostPort(host, port, Kind.IP);
         }
         return new HostPort(host, port, NAME.matcher(host).matches() ? Kind.NAME : Kind.UNUSABLE);
+    }
+
+    /** Returns true for 0.0.0.0 and :: in any spelling, with or without brackets and a zone. */
+    public static boolean isWildcard(String host) {
+        String bareHost = host.toLowerCase(Locale.ROOT).replaceAll("^\\[|]$|%.*", "");
+        String hexGroups = bareHost.replaceFirst(":0+(\\.0+){3}$", ":0:0");
+        return IPV4_WILDCARD.matcher(host).matches()
+                || IPV6_WILDCARDS.contains(parseIpv6(hexGroups, 0).host());
     }
 
     private static HostPort parseIpv6(String text, int port) {

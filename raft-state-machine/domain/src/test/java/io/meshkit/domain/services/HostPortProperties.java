@@ -38,6 +38,14 @@ class HostPortProperties {
     }
 
     @Example
+    void wildcard_isRecognizedInAnySpelling() {
+        assertThat(Stream.of("0.0.0.0", "0", "00.0", "::", "[0::00]", "[::%1]", "::FFFF:0:0", "::ffff:0.0.0.0"))
+                .allMatch(HostPort::isWildcard);
+        assertThat(Stream.of("", "[", "10.0.0.0", "0.example", "::1", "::ffff", "1::", ":::"))
+                .noneMatch(HostPort::isWildcard);
+    }
+
+    @Example
     void hosts_thatParsersDisagreeOn_areUnusable() {
         assertThat(Stream.of("0.0.0.0", "10.0.0.256", "010.0.0.1", "10.1", "a..b", "x".repeat(64), "[1.2.3.4]"))
                 .allMatch(host -> HostPort.of(host + ":1").kind() == HostPort.Kind.UNUSABLE);
