@@ -7,8 +7,8 @@ import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
-import io.omnirelay.cli.output.Json;
 import io.omnirelay.transport.internal.MessageNesting;
+import io.omnirelay.transport.internal.formats.JsonWriter;
 import java.util.function.Consumer;
 
 /**
@@ -51,7 +51,7 @@ public final class StorableConfig {
                 .clearDocument()
                 .setText(ConfigText.newBuilder()
                         .setFormat(ConfigFormat.CONFIG_FORMAT_JSON)
-                        .setContent(Json.singleLine(config.getDocument())))
+                        .setContent(JsonWriter.compact(config.getDocument())))
                 .build();
     }
 }

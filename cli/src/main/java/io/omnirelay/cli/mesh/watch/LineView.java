@@ -5,6 +5,7 @@ import io.meshkit.v1.WatchResponse;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.transport.internal.UnicodeLineBreaks;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import io.omnirelay.transport.internal.formats.YamlWriter;
@@ -34,7 +35,7 @@ public final class LineView extends AbstractWatchView {
     public void onResync(ResyncReason reason, String detail) {
         super.onResync(reason, detail);
         Mapping message = Mapping.of("resync", Mapping.of("reason", reason));
-        String text = format == Format.JSON ? JsonWriter.compact(message) + "\n" : "---\n" + YamlWriter.print(message);
+        String text = format == Format.JSON ? UnicodeLineBreaks.escape(JsonWriter.compact(message)) + "\n" : "---\n" + YamlWriter.print(message);
         streams().out().print(text);
     }
 }

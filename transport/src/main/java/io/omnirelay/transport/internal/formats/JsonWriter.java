@@ -9,6 +9,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.Message;
+import io.omnirelay.transport.internal.UnicodeLineBreaks;
 import io.omnirelay.transport.json.JsonText;
 import io.omnirelay.transport.json.ProtoJson;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class JsonWriter {
 
     /** Writes one line with a space after each colon and comma. */
     public static String singleLine(Object value) {
-        return JsonText.text(json -> write(json.setPrettyPrinter(new SpacedPrinter()), value));
+        return UnicodeLineBreaks.escape(JsonText.text(json -> write(json.setPrettyPrinter(new SpacedPrinter()), value)));
     }
 
     public static String indented(Object value) {
