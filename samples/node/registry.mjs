@@ -1,6 +1,5 @@
 // A client for the registry's REST API that needs only Node's standard library.
 import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { join } from 'node:path';
@@ -9,10 +8,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const ATTEMPT_MS = 2_000;
 const CALL_MS = 10_000;
+const RENEW_MS_MAX = 3_600_000;
+const RENEW_RETRY_MS = 5_000;
 
 export class RegistryError extends Error {
-  constructor(code, message) {
+  constructor(status, code, message) {
     super(`${code}: ${message}`);
+    this.status = status;
     this.code = code;
   }
 }
@@ -20,23 +22,37 @@ export class RegistryError extends Error {
 /** Sends each call to the node that answered last, and tries the others if that one fails. */
 export class Registry {
   #context;
-  #nodes;
-  #ca;
   #current = 0;
   #known = new Map();
 
-  /** @param context the directory that `omnirelay mesh access grant` wrote */
+  /** @param context the directory that `omnirelay mesh access grant` wrote. Its files may change at any time. */
   constructor(context) {
     this.#context = context;
-    const listed = readFileSync(join(context, 'client.yaml'), 'utf8').matchAll(/host: "([^"]+)", httpsPort: (\d+)/g);
-    this.#nodes = [...listed].map(([, host, port]) => ({ host, port }));
-    this.#ca = readFileSync(join(context, 'ca.pem'));
+    this.#keepTokenValid();
+  }
+
+  #read(file) {
+    return readFile(join(this.#context, file), 'utf8');
+  }
+
+  async #keepTokenValid() {
+    let delay = RENEW_MS_MAX;
+    try {
+      const { renewable, lifetime } = await this.call('GET', '/access/whoami');
+      if (renewable) {
+        await this.call('POST', '/access/tokens:renew');
+        delay = Math.min(delay, (parseFloat(lifetime) * 1000) / 3);
+      }
+    } catch (error) {
+      console.warn(`failed to renew the token; will retry: ${error.message}`);
+      delay = RENEW_RETRY_MS;
+    }
+    setTimeout(() => this.#keepTokenValid(), delay).unref();
   }
 
   async call(method, path, body) {
     const headers = {
-      // The token is read for each call, so that it can be rotated.
-      Authorization: `Bearer ${(await readFile(join(this.#context, 'token'), 'utf8')).trim()}`,
+      Authorization: `Bearer ${(await this.#read('token')).trim()}`,
       'Content-Type': 'application/json',
       // All attempts have the same key, so a mutation is applied at most once.
       'Idempotency-Key': randomUUID(),
@@ -44,21 +60,25 @@ export class Registry {
     const deadline = performance.now() + CALL_MS;
     for (;;) {
       const node = this.#current;
-      const { status, answer } = await this.#send(this.#nodes[node], method, path, body, headers)
+      const { status, answer } = await this.#send(node, method, path, body, headers)
         .catch((cause) => ({ status: 503, answer: { code: 'UNREACHABLE', detail: cause.message } }));
       if (status < 300) return answer;
       if (![429, 503, 504].includes(status) || performance.now() > deadline) {
-        throw new RegistryError(answer.code ?? status, answer.detail);
+        throw new RegistryError(status, answer.code ?? status, answer.detail);
       }
-      this.#current = (node + 1) % this.#nodes.length;
+      this.#current = node + 1;
       await sleep(200);
     }
   }
 
   async #send(node, method, path, body, headers) {
+    const nodes = [...(await this.#read('client.yaml')).matchAll(/host: "([^"]+)", httpsPort: (\d+)/g)];
+    if (nodes.length === 0) throw new Error('client.yaml lists no nodes');
+    const [, host, port] = nodes[node % nodes.length];
+    const ca = await this.#read('ca.pem');
     const signal = AbortSignal.timeout(ATTEMPT_MS);
     const response = await new Promise((resolve, reject) => {
-      request({ ...node, method, path: `/meshkit${path}`, headers, ca: this.#ca, signal }, resolve)
+      request({ host, port, method, path: `/meshkit${path}`, headers, ca, signal }, resolve)
         .on('error', reject)
         .end(body && JSON.stringify(body));
     });
@@ -71,8 +91,13 @@ export class Registry {
       const { endpoints } = await this.call('GET', `/services/${service}/endpoints`);
       this.#known.set(service, endpoints.filter((one) => !one.leftOut && one.priority === 0).map((one) => one.address));
     } catch (error) {
-      if (!this.#known.has(service)) throw error;
-      console.warn(`using the last known addresses of ${service}: ${error.message}`);
+      if (error.status === 404) {
+        this.#known.set(service, []);
+      } else if ((error.status === 429 || error.status >= 500) && this.#known.has(service)) {
+        console.warn(`using the last known addresses of ${service}: ${error.message}`);
+      } else {
+        throw error;
+      }
     }
     return this.#known.get(service);
   }

@@ -14,11 +14,14 @@ log = logging.getLogger("registry")
 
 ATTEMPT_SECONDS = 2
 CALL_SECONDS = 10
+RENEW_SECONDS_MAX = 3600
+RENEW_RETRY_SECONDS = 5
 
 
 class RegistryError(Exception):
-    def __init__(self, code, message):
+    def __init__(self, status, code, message):
         super().__init__(f"{code}: {message}")
+        self.status = status
         self.code = code
 
 
@@ -26,17 +29,27 @@ class Registry:
     """Sends each call to the node that answered last, and tries the others if that one fails."""
 
     def __init__(self, context):
-        """`context` is the directory that `omnirelay mesh access grant` wrote."""
+        """`context` is the directory that `omnirelay mesh access grant` wrote. Its files may change at any time."""
         self._context = Path(context)
-        listed = re.findall(r'host: "([^"]+)", httpsPort: (\d+)', (self._context / "client.yaml").read_text())
-        self._nodes = [(host, int(port)) for host, port in listed]
-        self._tls = ssl.create_default_context(cafile=self._context / "ca.pem")
         self._current = 0
         self._known = {}
+        threading.Thread(target=self._keep_token_valid, daemon=True).start()
+
+    def _keep_token_valid(self):
+        while True:
+            delay = RENEW_SECONDS_MAX
+            try:
+                me = self.call("GET", "/access/whoami")
+                if me.get("renewable"):
+                    self.call("POST", "/access/tokens:renew")
+                    delay = min(delay, float(me["lifetime"].rstrip("s")) / 3)
+            except (RegistryError, OSError) as error:
+                log.warning("failed to renew the token; will retry: %s", error)
+                delay = RENEW_RETRY_SECONDS
+            time.sleep(delay)
 
     def call(self, method, path, body=None):
         headers = {
-            # The token is read for each call, so that it can be rotated.
             "Authorization": "Bearer " + (self._context / "token").read_text().strip(),
             "Content-Type": "application/json",
             # All attempts have the same key, so a mutation is applied at most once.
@@ -46,21 +59,26 @@ class Registry:
         while True:
             node = self._current
             try:
-                status, answer = self._send(self._nodes[node], method, path, body, headers)
+                status, answer = self._send(node, method, path, body, headers)
                 if status < 300:
                     return answer
-                error = RegistryError(answer.get("code", status), answer.get("detail"))
+                error = RegistryError(status, answer.get("code", status), answer.get("detail"))
                 if status not in (429, 503, 504):
                     raise error
             except (OSError, http.client.HTTPException, ValueError) as cause:
-                error = RegistryError("UNREACHABLE", cause)
+                error = RegistryError(503, "UNREACHABLE", cause)
             if time.monotonic() > deadline:
                 raise error
-            self._current = (node + 1) % len(self._nodes)
+            self._current = node + 1
             time.sleep(0.2)
 
     def _send(self, node, method, path, body, headers):
-        connection = http.client.HTTPSConnection(*node, context=self._tls, timeout=ATTEMPT_SECONDS)
+        nodes = re.findall(r'host: "([^"]+)", httpsPort: (\d+)', (self._context / "client.yaml").read_text())
+        if not nodes:
+            raise ValueError("client.yaml lists no nodes")
+        host, port = nodes[node % len(nodes)]
+        tls = ssl.create_default_context(cafile=self._context / "ca.pem")
+        connection = http.client.HTTPSConnection(host, int(port), context=tls, timeout=ATTEMPT_SECONDS)
         try:
             connection.request(method, "/meshkit" + path, body and json.dumps(body), headers)
             response = connection.getresponse()
@@ -74,9 +92,12 @@ class Registry:
             endpoints = self.call("GET", f"/services/{service}/endpoints")["endpoints"]
             self._known[service] = [one["address"] for one in endpoints if not one["leftOut"] and one["priority"] == 0]
         except RegistryError as error:
-            if service not in self._known:
+            if error.status == 404:
+                self._known[service] = []
+            elif (error.status == 429 or error.status >= 500) and service in self._known:
+                log.warning("using the last known addresses of %s: %s", service, error)
+            else:
                 raise
-            log.warning("using the last known addresses of %s: %s", service, error)
         return self._known[service]
 
 
