@@ -57,7 +57,7 @@ final class SessionErrors {
     // --- Unknown methods and malformed messages ---
 
     static Status unknownMethod(String method) {
-        return Status.UNIMPLEMENTED.withDescription("the server has no method " + method);
+        return Status.UNIMPLEMENTED.withDescription("Method not found: " + method);
     }
 
     static StatusRuntimeException malformedMessage(Throwable cause) {

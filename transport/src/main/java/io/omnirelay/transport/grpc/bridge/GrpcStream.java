@@ -157,7 +157,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
         if (method == null) {
             reject(
                     HttpResponseStatus.OK,
-                    Status.UNIMPLEMENTED.withDescription("the server has no method "
+                    Status.UNIMPLEMENTED.withDescription("Method not found: "
                             + request.uri().substring(request.uri().startsWith("/") ? 1 : 0)));
             return;
         }
