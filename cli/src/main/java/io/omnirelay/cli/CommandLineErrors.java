@@ -41,7 +41,7 @@ final class CommandLineErrors {
     static ErrorDetail outputLost(String reason) {
         return internal(
                 "the output could not be written: " + reason,
-                "The command took effect, but part of its output is lost.");
+                "The command took effect, but part of its output is lost. Check the file or the program that receives it.");
     }
 
     static ErrorDetail io(IOException error) {

@@ -40,7 +40,7 @@ final class CommonErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "cannot read the token file " + file + ": " + FileErrors.reason(cause),
-                "Check tokenFile in client.yaml. An administrator can create a new context with: omnirelay mesh access grant",
+                "Check tokenFile in client.yaml. An administrator can create a new context with: omnirelay mesh access grant NAME --as KIND --context-out DIR",
                 cause);
     }
 
@@ -76,7 +76,7 @@ final class CommonErrors {
 
     static RegistryException nothingToUpdate() {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "nothing to update", "Specify at least one field, or --file.");
+                ErrorCode.INVALID_REQUEST, "nothing to update", "Specify at least one field to change (see --help), or --file.");
     }
 
     static RegistryException levelTooLow(String option, int level, int currentLevel) {
@@ -113,7 +113,7 @@ final class CommonErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 prefix + Names.format(Durations.fromMillis(waited.toMillis())) + ": " + condition.errorText(),
-                "The operation continues without this command. To wait again, repeat the command, with a"
+                "This command has stopped, but the steps that it has started continue. To wait again, repeat the command, with a"
                         + " longer --timeout if needed.");
     }
 }

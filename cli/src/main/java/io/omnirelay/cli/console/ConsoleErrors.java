@@ -27,7 +27,9 @@ final class ConsoleErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "client.yaml has no endpoint with an HTTPS port" + (nodeId == null ? "" : " for node " + nodeId),
-                "Add httpsPort to the endpoints of client.yaml.");
+                nodeId == null
+                        ? "Add httpsPort to the endpoints of client.yaml."
+                        : "Check that --node matches an endpoint in client.yaml, and that the endpoint has httpsPort.");
     }
 
     static RegistryException unusableCertificates(Exception cause) {

@@ -149,7 +149,7 @@ final class ConsulServices {
         String name = firstNonEmpty(text(service, prefix + "name"), text(service, "service"));
         String id = firstNonEmpty(text(service, prefix + "id"), name);
         if (name.isEmpty()) {
-            problems.add("service " + (peers.size() + 1) + " has no name");
+            problems.add((id.isEmpty() ? "a service" : "the service with the id " + id) + " has no name");
             return;
         }
         if (!text(service, prefix + "kind").isEmpty()) {
@@ -187,7 +187,7 @@ final class ConsulServices {
             notes.add("health checks are not imported; to run them, use omnirelay mesh agent");
         }
         if (!ids.add(peer.getId())) {
-            problems.add("two services have the id " + peer.getId());
+            problems.add("two services would both become the peer " + peer.getId() + "; give each a different id");
         }
         peers.add(peer.build());
     }

@@ -235,7 +235,7 @@ public final class KeyValueExport {
             if (key.chars().filter(c -> c == '/').count() < DEPTH_MAX) {
                 valuesWithinDepth.put(key, value);
             } else {
-                problems.add(prefix + key + " is more than " + DEPTH_MAX + " levels deep");
+                problems.add(prefix + key + " is more than " + DEPTH_MAX + " levels deep, the limit of --into");
             }
         });
         Struct tree = buildTree(valuesWithinDepth, "");
@@ -256,7 +256,7 @@ public final class KeyValueExport {
         });
         folders.forEach((name, members) -> {
             if (tree.containsFields(name)) {
-                problems.add(path + name + " has a value and also keys below it");
+                problems.add(path + name + " has a value and also keys below it, so --into cannot store that value");
             }
             tree.putFields(
                     name,

@@ -23,7 +23,7 @@ final class ConsulErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "cannot serve the Consul API on " + settings + ": " + cause.getMessage(),
-                "If Consul is using this port, move Consul to another one, as docs/guides/consul.md describes.",
+                "Set --consul-api to an address of this machine and a free port. If Consul is using this port, move Consul to another one, as docs/guides/consul.md describes.",
                 cause);
     }
 
@@ -31,7 +31,7 @@ final class ConsulErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "cannot serve Consul's DNS names: " + cause.getMessage(),
-                "If Consul is using this port, restart Consul with -dns-port 18600.",
+                "Set --consul-dns to an address of this machine and a free port (one below 1024 may need root). If Consul is using this port, restart Consul with -dns-port 18600.",
                 cause);
     }
 
@@ -50,7 +50,7 @@ final class ConsulErrors {
     }
 
     static ApiException wrongToken() {
-        return new ApiException(403, "Permission denied. Send the agent's token in the header X-Consul-Token.");
+        return new ApiException(403, "Permission denied. Send the token from the agent's --consul-token-file in the header X-Consul-Token.");
     }
 
     static ApiException hostNameNotAllowed() {
@@ -222,7 +222,7 @@ final class ConsulErrors {
     }
 
     static ApiException invalidMetaKey() {
-        return ApiException.invalid("A key in Meta must be 1 to 128 letters, digits, - and _.");
+        return ApiException.invalid("A key in Meta must be 1 to 128 letters, digits, hyphens or underscores. Dots are not allowed.");
     }
 
     static ApiException metaValueTooLong(String key, int limit) {
@@ -278,7 +278,7 @@ final class ConsulErrors {
 
     static ApiException missingCheckType(List<String> types) {
         return ApiException.invalid("A check needs either AliasService or one of the fields " + String.join(", ", types)
-                + ". Script checks are not supported.");
+                + ", but not both. Script checks are not supported.");
     }
 
     static ApiException reservedCheckId(String id) {

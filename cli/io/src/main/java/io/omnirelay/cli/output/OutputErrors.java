@@ -57,14 +57,14 @@ final class OutputErrors {
     static RegistryException confirmationNeedsTerminal(String verb, String name) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "not confirmed: " + verb + " " + name,
+                "the request to " + verb + " " + name + " was not confirmed",
                 "There is no terminal to prompt on: confirm with --yes, or preview with --dry-run.");
     }
 
     static RegistryException notConfirmed(String verb, String name) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "not confirmed: " + verb + " " + name,
+                "the request to " + verb + " " + name + " was not confirmed",
                 "Nothing was changed. To confirm, type " + name + " at the prompt, or add --yes.");
     }
 

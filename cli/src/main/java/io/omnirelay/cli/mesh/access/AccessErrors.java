@@ -15,7 +15,7 @@ final class AccessErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--as is missing",
-                "Specify the kind of access with --as, or grant only locks with --lock.");
+                "Specify the kind of access with --as (operator, reader, ci, auditor, worker or service), or grant only locks with --lock.");
     }
 
     static RegistryException auditorWithLock() {

@@ -18,7 +18,7 @@ final class ClusterErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--pause-max applies only to a planned failover to a region",
-                "Remove the option.");
+                "Remove the option if you promote a cluster or use --force. Otherwise, check the region's name.");
     }
 
     static RegistryException demotionForRegion() {

@@ -18,7 +18,7 @@ final class ConfigErrors {
                 ErrorCode.NOT_FOUND,
                 "config " + config.getName() + " has no key " + key
                         + (dependsOnProfile ? ", except for a Spring profile or a cloud platform" : ""),
-                "See its keys with: omnirelay mesh config get " + config.getName());
+                (dependsOnProfile ? "The option --key ignores sections for a profile or a platform. " : "") + "See its keys with: omnirelay mesh config get " + config.getName());
     }
 
     static RegistryException invalidPatchSource() {
