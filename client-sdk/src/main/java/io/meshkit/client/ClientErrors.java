@@ -27,7 +27,8 @@ final class ClientErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 file + ": " + problem,
-                "Specify the client.yaml of a quorum, or the directory that contains it.");
+                "Specify the client.yaml of a quorum, or the directory that contains it. If this is the right file,"
+                        + " correct its content or permissions.");
     }
 
     static RegistryException transportUnavailable(UnsupportedOperationException cause) {
@@ -52,7 +53,7 @@ final class ClientErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "the saved join attempt is malformed, so the join cannot be resumed",
-                "Start a new join. If the join token is used up, request a new one.");
+                "Request a new join token, and start a new join with it.");
     }
 
     static RegistryException joinServerUnreachable(Endpoint server, Exception cause) {
@@ -60,7 +61,7 @@ final class ClientErrors {
                 ErrorCode.NO_LEADER,
                 "failed to join through " + server.host() + ":" + server.httpsPort() + ": "
                         + Objects.requireNonNullElse(cause.getMessage(), cause.toString()),
-                "Check that the address is correct and that the node is running.",
+                "Check that the node is running, and that this is its HTTPS address and is reachable over TCP.",
                 cause);
     }
 
@@ -103,7 +104,7 @@ final class ClientErrors {
         return RegistryException.of(
                 ErrorCode.FORBIDDEN,
                 "the credential has no permission to discover this service",
-                "An administrator can grant that with omnirelay mesh access grant --calls.");
+                "An administrator can grant that by adding the service's roles to omnirelay mesh access grant --calls.");
     }
 
     static RegistryException serviceUnresolved(String service, RegistryException reason) {

@@ -160,7 +160,8 @@ final class QuorumErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--regions: '" + String.join(",", names) + "' is not valid",
-                "Specify 2 to " + max + " different names of lower-case letters, digits and dashes, such as eu,us,ap.");
+                "Specify 2 to " + max + " different names of lower-case letters, digits and dashes, such as eu,us,ap."
+                        + " A name has at most 63 characters, and cannot begin or end with a dash.");
     }
 
     static RegistryException directoryOfSingleQuorum(Layout layout) {
@@ -203,7 +204,7 @@ final class QuorumErrors {
     static RegistryException removalNotConfirmed(String action) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "not confirmed: " + action,
+                "confirmation is required to " + action,
                 "Removing a member is permanent. Add --yes to confirm.");
     }
 
@@ -253,7 +254,7 @@ final class QuorumErrors {
     static RegistryException finalizeNotConfirmed() {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "not confirmed: finalize the upgrade",
+                "confirmation is required to finalize the upgrade",
                 "After finalizing, no member can be rolled back to an older version."
                         + " Add --yes to confirm, or check first with --dry-run.");
     }
@@ -307,7 +308,7 @@ final class QuorumErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "cannot recover while " + node + " is still running",
-                "Stop it, and repeat the command.");
+                "This command could not stop it. Stop its service or container, and repeat the command.");
     }
 
     static RegistryException majorityNotLost(long running, int total) {
@@ -366,16 +367,18 @@ final class QuorumErrors {
         return rotationPaused(
                 kind,
                 "every client needs the new CA certificate first",
-                "Run omnirelay quorum ca fetch for each context, and omnirelay quorum link for other"
-                        + " regions. Then repeat the command with --clients-ready.");
+                "Run omnirelay quorum ca fetch for each context. If there are other regions, run omnirelay quorum link"
+                        + " again for every region, with --trust set to the others' current tls/ca.pem."
+                        + " Then repeat the command with --clients-ready.");
     }
 
     static RegistryException clientsNeedNewCertificates(CaRotation.Kind kind) {
         return rotationPaused(
                 kind,
                 "client certificates from the old CA will stop working in the next step",
-                "Replace all other copies of the administrator's certificate, and run omnirelay quorum"
-                        + " link for other regions. Then repeat the command with --clients-ready.");
+                "Replace all other copies of the administrator's certificate. If there are other regions, run"
+                        + " omnirelay quorum link again for every region, with --trust set to the others' current"
+                        + " tls/ca.pem. Then repeat the command with --clients-ready.");
     }
 
     static RegistryException workloadsNotRenewed(CaRotation.Kind kind, String purpose, List<String> workloads) {

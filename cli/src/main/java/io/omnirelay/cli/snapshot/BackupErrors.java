@@ -21,14 +21,14 @@ final class BackupErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "there are no backups in " + path,
-                "To create one, run: omnirelay mesh backup save " + path);
+                "Check the path. To create a backup there, run: omnirelay mesh backup save " + path);
     }
 
     static RegistryException notBackup(String name) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 name + " is not a backup",
-                "To create a backup, use omnirelay mesh backup save. To load a file of records, use omnirelay"
+                "Specify a file written by omnirelay mesh backup save. To load a file of records, use omnirelay"
                         + " mesh import.");
     }
 

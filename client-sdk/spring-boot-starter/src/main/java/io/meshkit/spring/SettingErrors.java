@@ -86,7 +86,7 @@ final class SettingErrors {
     static MeshKitSettingException unreadableDocument(Rejection cause) {
         return new MeshKitSettingException(
                 String.valueOf(cause.getMessage()),
-                "Store the document as YAML, JSON or properties, or restore an earlier version with"
+                "Store the document as valid YAML, JSON or properties, or restore an earlier version with"
                         + " omnirelay mesh config rollback.",
                 cause);
     }
@@ -148,7 +148,9 @@ final class SettingErrors {
 
     static MeshKitSettingException ttlOutOfRange(Duration ttl) {
         return new MeshKitSettingException(
-                "meshkit.registration.ttl is " + ttl + ", which is out of range.", "Use a TTL from 1s to 1d.", null);
+                "meshkit.registration.ttl is " + ttl + ", which is out of range.",
+                "Use a TTL from 1s to 1d. A number without a unit means milliseconds.",
+                null);
     }
 
     static MeshKitSettingException addressWithoutPort(String address) {
@@ -162,7 +164,7 @@ final class SettingErrors {
     static MeshKitSettingException refreshIntervalTooShort(Duration refreshInterval) {
         return new MeshKitSettingException(
                 "meshkit.discovery.migration.refresh-interval is " + refreshInterval + ", which is too short.",
-                "Use 100ms or more.",
+                "Use 100ms or more. A number without a unit means milliseconds.",
                 null);
     }
 

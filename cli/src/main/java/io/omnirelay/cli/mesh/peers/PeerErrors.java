@@ -100,8 +100,9 @@ final class PeerErrors {
     static RegistryException invalidNodeName(String name) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "'" + name + "' is not a valid Consul node name",
-                "Pass --consul-node with a unique name of up to 64 letters, digits, dots, - and _.");
+                "cannot use '" + name + "' as this agent's Consul node name",
+                "Pass --consul-node with a unique name of up to 64 letters, digits, dots, - and _, starting with a"
+                        + " letter or digit. The default is the host name, unless it begins with localhost.");
     }
 
     static RegistryException hostNameUnknown(IOException error) {
@@ -136,7 +137,9 @@ final class PeerErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 option + " needs a host and a port, not '" + text + "'",
-                "Specify HOST:PORT, for example 127.0.0.1:8500.");
+                option.equals("--consul-api") && text.startsWith("https://")
+                        ? "Omit https://, because this agent serves only plain HTTP."
+                        : "Specify HOST:PORT, for example 127.0.0.1:8500.");
     }
 
     static RegistryException unresolvedHost(URI url) {

@@ -232,7 +232,7 @@ public final class SyncedFile {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "cannot write " + file + ": " + FileErrors.reason(e),
-                "Its directory must exist, and a mount must be read-write. If this user may write the file but not"
+                "Its directory must exist, be writable and have free space. If this user may write the file but not"
                         + " replace it, use --in-place.",
                 e);
     }

@@ -21,7 +21,7 @@ final class DrainErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "the quorum cannot move the shards of " + peer + " until its upgrade is finalized",
-                "Finalize the upgrade first: omnirelay quorum upgrade finalize");
+                "The peer stays out of service. Once all members run the new version, run: omnirelay quorum upgrade finalize");
     }
 
     static RegistryException notConfirmed() {

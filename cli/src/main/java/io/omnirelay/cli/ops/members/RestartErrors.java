@@ -12,7 +12,8 @@ public final class RestartErrors {
         return RegistryException.of(
                 ErrorCode.NO_QUORUM,
                 "cannot begin a rolling restart: no member answers",
-                "Start the members with their service manager, or run: omnirelay quorum up");
+                "Check that this machine can reach the members. If they are stopped, start them with their service"
+                        + " manager, or run: omnirelay quorum up");
     }
 
     static RegistryException notMember(String node, Set<String> members) {
@@ -41,7 +42,9 @@ public final class RestartErrors {
     }
 
     static RegistryException notServingAfterRestart(String node, String reason) {
-        return notReady(node + " was restarted, but " + reason, "To check its progress, run: omnirelay quorum status");
+        return notReady(
+                "timed out waiting for " + node + " to serve again after the restart command: " + reason,
+                "Check its log and omnirelay quorum status. If it needs more time, increase --wait.");
     }
 
     static RegistryException commandFailed(String node, String failure) {

@@ -70,7 +70,7 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
             RecoveryInput.Result input = RecoveryInput.write(point, accessFileHashes(layout), convertedBackup);
             if (input.tokensLost() > 0) {
                 problems.add("The backup has no hash for " + input.tokensLost()
-                        + " of its tokens. They must be issued again.");
+                        + " of its tokens. These tokens will stop working, and must be issued again.");
             }
             task.addAllRecordedAuthorities(point.file().header().getAuthoritiesList())
                     .addAllRecordedAuthorities(newestAuthorities(folder, clusterId))
