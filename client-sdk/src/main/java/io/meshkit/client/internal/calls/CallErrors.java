@@ -26,6 +26,8 @@ public final class CallErrors {
     private static final String TIMED_OUT = "the request timed out";
     private static final String TIMEOUT_HINT =
             "Increase the timeout, or check the quorum with omnirelay quorum status.";
+    private static final String HTTP3_HINT =
+            " HTTP/3 must be enabled on the node, and needs UDP access to its HTTPS port.";
 
     private CallErrors() {}
 
@@ -35,7 +37,7 @@ public final class CallErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "cannot use the TLS files: " + (cause instanceof IllegalArgumentException ? cause.getMessage() : cause),
-                "Check that ca, certificate and key are PEM files, and that the key is not encrypted.",
+                "Check that ca, certificate and key are readable PEM files, and that the key is not encrypted.",
                 cause);
     }
 
@@ -57,7 +59,9 @@ public final class CallErrors {
 
     static Failure connectTimeout(NodeChannel node) {
         ErrorDetail detail = RegistryException.detail(
-                        ErrorCode.DEADLINE_EXCEEDED, "timed out connecting to " + node.endpoint(), TIMEOUT_HINT)
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "timed out connecting to " + node.endpoint(),
+                        "Check the endpoint, and that no firewall blocks it. " + TIMEOUT_HINT)
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)
                 .build();
         return new Failure(detail, false, false);
@@ -94,7 +98,8 @@ public final class CallErrors {
         return RegistryException.detail(
                         ErrorCode.NO_QUORUM,
                         "cannot connect to " + node.endpoint() + ": " + reason,
-                        "Check that the quorum is running and that the endpoints are correct.")
+                        "Check that the quorum is running and that the endpoints are correct."
+                                + (http3Cause == null ? "" : HTTP3_HINT))
                 .build();
     }
 
@@ -133,7 +138,10 @@ public final class CallErrors {
             case DEADLINE_EXCEEDED -> TIMEOUT_HINT;
             // Causes are not sent over the network, so a status that has one was created in this process.
             case CANCELLED ->
-                status.getCause() == null ? TIMEOUT_HINT : "The cause is in the client: " + status.getCause();
+                status.getCause() == null
+                        ? "The call was cancelled. If it ran out of time, increase the timeout. Otherwise, check"
+                        + " whether the client, the node or a proxy was shutting down."
+                        : "The cause is in the client: " + status.getCause();
             case RESOURCE_EXHAUSTED ->
                 code == ErrorCode.LIMIT_EXCEEDED
                         ? "Send or request less data in one call."

@@ -217,9 +217,11 @@ public final class ReportSender {
         if (response.getDropped() > 0) {
             capacity.degraded(RegistryException.of(
                     ErrorCode.LIMIT_EXCEEDED,
-                    "the registry has reached its limit of config reports, so omnirelay mesh config"
+                    "the registry has reached its limit of config reports, in total or for this principal, so"
+                        + " omnirelay mesh config"
                             + " status omits this instance; config updates still arrive",
-                    "Close the live configs and reporters that are no longer used."));
+                    "Close the live configs and reporters that are no longer used, and give each application its"
+                        + " own principal."));
         } else {
             capacity.succeeded();
         }

@@ -51,8 +51,8 @@ final class AccessErrors {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
                 caller.principal() + " may use " + rule.rpcName() + " only on the records that its role bindings cover",
-                "Restrict the request to those records, by name, namespace or cluster, or have an"
-                        + " administrator grant an unrestricted binding.");
+                "Restrict the request to those records, by name, namespace, cluster, peer role or label selector,"
+                        + " or have an administrator grant an unrestricted binding.");
     }
 
     static ErrorDetail recordNotCovered(Caller caller, RpcRule rule) {
@@ -75,6 +75,16 @@ final class AccessErrors {
                 ErrorCode.FORBIDDEN,
                 caller.principal() + " may not use the internal operation " + Requests.rpcName(operation),
                 "Only the registry itself can run this operation. Use a public RPC.");
+    }
+
+    static ErrorDetail unrestrictedBindingRequired(String field, Caller caller, String rpcName) {
+        return Errors.ofField(
+                ErrorCode.FORBIDDEN,
+                field,
+                "a " + rpcName + " request refers to the whole registry, but " + caller.principal()
+                        + " may use this RPC only on some records",
+                "Have an administrator send the request, or grant " + rpcName
+                        + " in a role binding that covers all records.");
     }
 
     static ErrorDetail referenceForbidden(
@@ -142,7 +152,8 @@ final class AccessErrors {
     static ErrorDetail roleInUse(Role role, int bindingCount) {
         return Errors.precondition(
                 "role " + role.getName() + " is still used by " + IndexScans.formatCount(bindingCount, "binding"),
-                "Revoke its bindings first.");
+                "Revoke its bindings first. To list them, run: omnirelay mesh access bindings list --role "
+                        + role.getName());
     }
 
     static ErrorDetail bindingExpired(Binding binding, long nowMs) {
@@ -195,7 +206,8 @@ final class AccessErrors {
     static ErrorDetail lastAdminGrant(String recordDescription) {
         return Errors.precondition(
                 recordDescription + " is the last one that grants administrator access",
-                "Grant mesh.admin to another principal first, or use --force.");
+                "Grant mesh.admin to another principal first, in a binding without limits or an expiry time,"
+                        + " or use --force.");
     }
 
     static ErrorDetail adminAccessWouldEnd(String recordDescription, long endsAtMs) {

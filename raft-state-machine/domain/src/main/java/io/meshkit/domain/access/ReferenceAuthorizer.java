@@ -119,14 +119,14 @@ final class ReferenceAuthorizer {
             case UpdateClusterRequest update -> checkClusterReferences(update.getCluster());
             case PutServiceRequest put -> checkService(put.getService());
             case SimulateShardsRequest simulate
-            when simulate.getNodesCount() == 0 -> requireOnAllRecords("nodes", READ_PEER);
+            when simulate.getNodesCount() == 0 -> requireOnAllPeers("nodes", READ_PEER);
             // These requests can affect any record, so the caller must be allowed to use the request's own RPC on all
             // records.
-            case GrantAccessRequest _ -> requireOnAllRecords("binding", List.of());
-            case PutRoleRequest _ -> requireOnAllRecords("role", List.of());
-            case PutActionPolicyRequest _ -> requireOnAllRecords("actionPolicy", List.of());
-            case PutIssuingPolicyRequest _ -> requireOnAllRecords("issuingPolicy", List.of());
-            case StartExperimentRequest _ -> requireOnAllRecords("plan", List.of());
+            case GrantAccessRequest _ -> requireUnrestrictedBinding("binding");
+            case PutRoleRequest _ -> requireUnrestrictedBinding("role");
+            case PutActionPolicyRequest _ -> requireUnrestrictedBinding("actionPolicy");
+            case PutIssuingPolicyRequest _ -> requireUnrestrictedBinding("issuingPolicy");
+            case StartExperimentRequest _ -> requireUnrestrictedBinding("plan");
             default -> {}
         }
         return firstError;
@@ -239,11 +239,12 @@ final class ReferenceAuthorizer {
             return;
         }
         if (newRecord.getPeerRolesCount() == 0) {
-            requireOnAllRecords("rebalancePolicy.owners", USE_PEER);
+            requireOnAllPeers("rebalancePolicy.owners", USE_PEER);
         }
         for (String role : newRecord.getPeerRolesList()) {
             requireOnMatchingRecords(
                     "rebalancePolicy.peerRoles",
+                    "the peers with the role " + role,
                     ListPeersRequest.newBuilder().setRole(role).build(),
                     USE_PEER);
         }
@@ -263,13 +264,16 @@ final class ReferenceAuthorizer {
         Service storedRecord = SERVICE.get(view, SERVICE.refOf(newRecord));
         ListPeersRequest peers = peerFilterOf(newRecord);
         if (storedRecord == null || !peerFilterOf(storedRecord).equals(peers)) {
-            requireOnMatchingRecords("service.role", peers, List.of(readRule("ListPeers")));
+            String description =
+                    peers.getRole().isEmpty() ? "all peers (the service is not limited to one role)" : "the peers with the role " + peers.getRole();
+            requireOnMatchingRecords("service.role", description, peers, List.of(readRule("ListPeers")));
         }
         String namespace = newRecord.getShardNamespace();
         if (!namespace.isEmpty()
                 && (storedRecord == null || !storedRecord.getShardNamespace().equals(namespace))) {
             requireOnMatchingRecords(
                     "service.shardNamespace",
+                    "the shards of the namespace " + namespace,
                     ListShardsRequest.newBuilder().setNamespace(namespace).build(),
                     List.of(readRule("ListShards")));
         }
@@ -288,15 +292,22 @@ final class ReferenceAuthorizer {
         }
     }
 
-    private void requireOnMatchingRecords(String field, Message filter, List<RpcRule> rules) {
+    private void requireOnMatchingRecords(String field, String description, Message filter, List<RpcRule> rules) {
         if (!allowsAll(rules) && withRequestRule(rules).noneMatch(rule -> grants.coversFilter(rule, filter, timeMs))) {
-            recordFirstError(field, "a set of records", rules);
+            recordFirstError(field, description, rules);
         }
     }
 
-    private void requireOnAllRecords(String field, List<RpcRule> rules) {
+    private void requireUnrestrictedBinding(String field) {
+        if (firstError == null && !allowsAll(List.of())) {
+            firstError = AccessErrors.unrestrictedBindingRequired(
+                    field, grants.caller(), Objects.requireNonNull(requestRule).rpcName());
+        }
+    }
+
+    private void requireOnAllPeers(String field, List<RpcRule> rules) {
         if (!allowsAll(rules)) {
-            recordFirstError(field, rules.isEmpty() ? "all records" : "all peers", rules);
+            recordFirstError(field, "all peers", rules);
         }
     }
 

@@ -81,7 +81,7 @@ final class BootstrapErrors {
                 ErrorCode.FORBIDDEN,
                 "certificateRequest",
                 "the join token is bound to another key",
-                "Use the key that the token was issued for.");
+                "Use the private key that the token was issued for, or request a new token.");
     }
 
     static ErrorDetail attestationMismatch(String fact) {
@@ -89,7 +89,8 @@ final class BootstrapErrors {
                 ErrorCode.FORBIDDEN,
                 "attestation.facts",
                 "the attested value of " + fact + " is missing or differs from the one that the join token requires",
-                "Join from the host that the token was issued for, or request a new token.");
+                "Attest the required value (in the CLI, with --fact " + fact + "=VALUE), join from the host that the"
+                        + " token was issued for, or request a new token.");
     }
 
     static ErrorDetail identityInUse(String spiffeId, JoinToken token) {
@@ -138,7 +139,8 @@ final class BootstrapErrors {
         return Errors.invalid(
                 field,
                 "invalid serial number " + Check.quote(serial),
-                "Use 16 to 40 lower-case hexadecimal digits, as shown in the list of certificates.");
+                "Use 16 to 40 lower-case hexadecimal digits without colons or leading zeros,"
+                        + " as shown in the list of certificates.");
     }
 
     static ErrorDetail certificateExists(String serial) {
@@ -159,14 +161,16 @@ final class BootstrapErrors {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
                 "the registry has reached its limit of " + countMax + " certificates",
-                "Wait until some expire. Shorter lifetimes reduce the number of stored certificates.");
+                "Wait until some expire. Shorter lifetimes reduce the number of stored certificates."
+                        + " To allow more, raise limits.peers-max on every node.");
     }
 
     static ErrorDetail certificateRequired(String principal) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
                 principal + " did not authenticate with a certificate that the registry has issued",
-                "Present the certificate to renew as the TLS client certificate, or get a new one with a join token.");
+                "Present the certificate to renew as the TLS client certificate, without a bearer token,"
+                        + " or get a new one with a join token.");
     }
 
     static ErrorDetail certificateRevoked(WorkloadCertificate certificate) {

@@ -70,7 +70,7 @@ final class CommandErrors {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
                 "the registry has reached its limit of " + max + " leases",
-                "Deregister unused peers, workers and election candidates.");
+                "Deregister unused peers, workers and election candidates, or raise limits.peers-max on every node.");
     }
 
     static ErrorDetail postponed() {

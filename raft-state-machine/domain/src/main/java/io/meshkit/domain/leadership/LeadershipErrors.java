@@ -17,7 +17,7 @@ final class LeadershipErrors {
     static ErrorDetail hasLeader(Leadership.Builder scope) {
         return Errors.precondition(
                 "election " + scope.getScope() + " already has the leader " + scope.getLeaderId(),
-                "Retry later, or set queue to true in the request to wait for the leadership.");
+                "Retry later, or set queue to true in the request (--queue in the CLI) to wait for the leadership.");
     }
 
     static ErrorDetail tooManyCandidates(String scope) {
@@ -40,7 +40,7 @@ final class LeadershipErrors {
         return Errors.precondition(
                 "election " + election.getScope() + " cannot be deleted while " + election.getLeaderId()
                         + " is its leader",
-                "Have the leader resign first.");
+                "Have any waiting candidates and the leader resign first.");
     }
 
     // Fencing tokens
