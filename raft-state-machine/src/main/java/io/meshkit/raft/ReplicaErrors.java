@@ -146,7 +146,8 @@ public final class ReplicaErrors {
     /** Reports that the deadline passed before anything was appended, or during a read. */
     private static RegistryException deadlineNotApplied(String message) {
         return new RegistryException(
-                RegistryException.detail(ErrorCode.DEADLINE_EXCEEDED, message, "Retry with a longer deadline.")
+                RegistryException.detail(ErrorCode.DEADLINE_EXCEEDED, message, "Retry with a longer deadline (--timeout in the CLI). If it times out again, run:"
+                        + " omnirelay quorum status")
                         .setApplied(ErrorDetail.Applied.APPLIED_NO)
                         .build());
     }

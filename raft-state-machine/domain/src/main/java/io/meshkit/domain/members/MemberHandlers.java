@@ -50,7 +50,7 @@ public final class MemberHandlers {
                         : Decision.refuse(Errors.of(
                                 ErrorCode.ALREADY_EXISTS,
                                 requestedMember.getNode() + " was a member of the quorum before",
-                                "Node ids cannot be reused. Move the node's data directory aside, and give it a new id."));
+                                "Node ids cannot be reused. Move the node's data directory aside, and give the node a new id."));
             case STATE_UNSPECIFIED ->
                 previousState == State.JOINING
                         ? Decision.remove()

@@ -66,6 +66,7 @@ final class PeerErrors {
         return Errors.precondition(
                 "peer " + peer + " still owns " + IndexScans.formatCount(ownedCount, "shard") + " and is the leader of "
                         + IndexScans.formatCount(ledCount, "shard"),
-                "Assign its shards to other peers first.");
+                "Give those shards another owner or leader first, with:"
+                        + " omnirelay mesh shards assign NAMESPACE SHARD --owner PEER --leader PEER");
     }
 }

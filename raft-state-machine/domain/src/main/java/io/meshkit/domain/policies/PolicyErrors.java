@@ -18,7 +18,7 @@ final class PolicyErrors {
 
     static ErrorDetail noVerbs() {
         return Errors.invalid(
-                "actionPolicy.verbs", "the policy has no verbs", "Specify at least one RPC, or * for all mutations.");
+                "actionPolicy.verbs", "the policy has no verbs", "Specify at least one RPC name, such as DrainPeer, or * for all mutations.");
     }
 
     static ErrorDetail invalidVerb(String field, String verb) {
@@ -84,7 +84,8 @@ final class PolicyErrors {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
                 owner + " has reached its limit of " + max + " pending approvals",
-                "Use the pending approvals, or reject those that are no longer needed.");
+                "Reject those that are no longer needed, or wait until some have been used or have expired."
+                        + " To list them, run: omnirelay mesh approvals list");
     }
 
     static ErrorDetail approvalNotFound(String id) {
@@ -120,7 +121,8 @@ final class PolicyErrors {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
                 "approving or rejecting " + id + " requires permission to perform the requested mutation",
-                "Check the id with the requester. The approval may also have been used or rejected, or have expired.");
+                "Have a user with that permission do it. If you have the permission, check the id with the requester."
+                        + " The approval may also have been used or rejected, or have expired.");
     }
 
     static ErrorDetail mutationWouldFail(Approval approval, ErrorDetail cause) {

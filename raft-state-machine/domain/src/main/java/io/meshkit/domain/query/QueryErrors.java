@@ -52,7 +52,7 @@ final class QueryErrors {
                 "orderBy",
                 "the list has more than " + DomainLimits.SORTED_ROWS_MAX + " rows or "
                         + (Pages.RECORD_READ_BYTES_MAX >> 20) + " MiB to sort",
-                "Filter by namespace, owner or cluster, or omit the sort order.");
+                "Omit the sort order. Alternatively, filter shards by namespace or owner, or peers by cluster.");
     }
 
     // Sort orders

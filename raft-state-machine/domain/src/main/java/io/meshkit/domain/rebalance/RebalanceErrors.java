@@ -18,7 +18,8 @@ final class RebalanceErrors {
     static ErrorDetail nothingToMove(String namespace) {
         return Errors.precondition(
                 "no rebalance plan was created: nothing needs to move in namespace " + namespace,
-                "To move shards anyway, specify the moves, or lower the policy's tolerancePercent.");
+                "To move shards anyway, specify moves to peers other than their current owners,"
+                        + " or lower the policy's tolerancePercent.");
     }
 
     static ErrorDetail shardNotFound(String field, String namespace, RebalanceMove requestedMove) {
@@ -26,7 +27,7 @@ final class RebalanceErrors {
                 field + ".shardId",
                 "shard",
                 namespace + "/" + requestedMove.getShardId(),
-                "To list the shards, run: omnirelay mesh shards list");
+                "To list the shards, run: omnirelay mesh shards list --namespace " + namespace);
     }
 
     static ErrorDetail nodeNotEligible(String field, RebalanceMove requestedMove, String refusal) {
@@ -58,7 +59,8 @@ final class RebalanceErrors {
     static ErrorDetail planStillOpen(String namespace, RebalancePlan openPlan) {
         return Errors.precondition(
                 "namespace " + namespace + " already has the unfinished plan " + openPlan.getId(),
-                "Approve or cancel it first, or wait until it has ended.");
+                "Cancel it, or let it finish. To see whether it must be approved or resumed, run:"
+                        + " omnirelay mesh shards rebalance status " + namespace);
     }
 
     static ErrorDetail invalidPlanId(String id) {

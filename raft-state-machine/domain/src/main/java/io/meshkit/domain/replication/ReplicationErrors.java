@@ -24,7 +24,7 @@ final class ReplicationErrors {
     static ErrorDetail notReplicated() {
         return Errors.precondition(
                 "cross-region replication is not set up on this quorum",
-                "To set it up, run: omnirelay mesh replication start");
+                "To set it up with this quorum as the primary, run: omnirelay mesh replication start REGION");
     }
 
     static ErrorDetail unknownRegion(Topology topology, String name) {
@@ -86,7 +86,7 @@ final class ReplicationErrors {
 
     static ErrorDetail removalOfPrimary(String region) {
         return Errors.precondition(
-                "region " + region + " is the primary and cannot be removed", "Promote another region first.");
+                "region " + region + " is the primary and cannot be removed", "Promote another region first. If it is the only region, run: omnirelay mesh replication leave");
     }
 
     static ErrorDetail notAdded() {
@@ -99,14 +99,14 @@ final class ReplicationErrors {
     static ErrorDetail wouldFollowItself() {
         return Errors.precondition(
                 "this quorum cannot follow itself: the request specifies it as the primary region",
-                "To set it up as a primary, run: omnirelay mesh replication start");
+                "To set it up as a primary, run: omnirelay mesh replication start REGION");
     }
 
     static ErrorDetail hasLeases(long count) {
         return Errors.precondition(
-                "cannot follow a primary: this quorum holds " + count
-                        + " leases, whose ids could conflict with those of the primary",
-                "Stop the applications that use this quorum, or point them at the primary."
+                "cannot follow a primary: the joining quorum holds " + count
+                        + (count == 1 ? " lease, whose id" : " leases, whose ids") + " could conflict with those of the primary",
+                "Stop the applications that use the joining quorum, or point them at the primary."
                         + " Then wait until their leases have expired.");
     }
 
@@ -135,7 +135,8 @@ final class ReplicationErrors {
         return Errors.precondition(
                 "this quorum is already region " + context.region().row().getName() + ", with "
                         + Topology.of(context.view()).primary() + " as its primary",
-                "A quorum can belong to only one group of regions. To leave this one, run:"
+                "A quorum can belong to only one group of regions, and its name and what it replicates are fixed."
+                        + " To leave the group, run against region " + context.region().row().getName() + ":"
                         + " omnirelay mesh replication leave");
     }
 
@@ -194,7 +195,8 @@ final class ReplicationErrors {
         return Errors.precondition(
                 "cannot share credentials: role bindings are not replicated, so a shared credential would have"
                         + " no rights in other regions",
-                "Remove all regions, then restart replication with bindings included.");
+                "Remove the follower regions, and run 'omnirelay mesh replication leave' in every region."
+                        + " Then set up replication again, with binding included in --kind.");
     }
 
     static ErrorDetail credentialsNotShared() {
@@ -251,6 +253,6 @@ final class ReplicationErrors {
                         + " replicating with other regions, so it has no primary to follow",
                 "Recover from data that was saved while replication was set up. Alternatively, recover with"
                         + " --leave-replication, and then run against the primary region:"
-                        + " omnirelay mesh replication add");
+                        + " omnirelay mesh replication add REGION --from-context FILE --replace");
     }
 }

@@ -50,14 +50,15 @@ final class RestoreErrors {
         return Errors.precondition(
                 "cannot restore the backup: this quorum is region " + region
                         + ", and the restore would not be replicated to the other regions",
-                "First run 'omnirelay mesh replication leave'. After the restore, add the other regions again.");
+                "To replicate a restore, upgrade the CLI and all regions, and finalize the upgrade. Otherwise, remove"
+                        + " the follower regions, run 'omnirelay mesh replication leave' in every region, restore,"
+                        + " and set up replication again.");
     }
 
     static ErrorDetail registryNotEmpty(long existingRecordCount) {
         return Errors.precondition(
                 "the registry is not empty: it holds " + existingRecordCount + (existingRecordCount == 1 ? " record" : " records"),
-                "Restore into a new quorum. To replace the existing records instead, run:"
-                        + " omnirelay mesh backup restore --replace");
+                "Restore into a new quorum. To replace the existing records instead, repeat the restore with --replace.");
     }
 
     static ErrorDetail restoreNotRunning(@Nullable RestoreRow runningRestore) {
@@ -65,7 +66,9 @@ final class RestoreErrors {
                 runningRestore == null
                         ? "no restore is running"
                         : "this restore was superseded by another restore, " + runningRestore.getId(),
-                "Start the restore again.");
+                runningRestore == null
+                        ? "Start the restore again."
+                        : "Let the other restore finish. Starting this one again would interrupt it.");
     }
 
     static ErrorDetail partOutOfOrder(long receivedParts, long parts) {

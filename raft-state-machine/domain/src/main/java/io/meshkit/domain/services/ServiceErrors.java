@@ -89,7 +89,7 @@ final class ServiceErrors {
 
     static ErrorDetail tlsForHttp() {
         return Errors.invalid(
-                "service.tls", "TLS settings cannot be used with the transport http", "Use the transport https.");
+                "service.tls", "TLS settings cannot be used with the transport http", "Use the transport https, or omit the TLS settings.");
     }
 
     static ErrorDetail invalidConnectTimeout() {
@@ -157,7 +157,8 @@ final class ServiceErrors {
     static ErrorDetail roleNotCovered(String principal) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
-                principal + " may not change the service to select a peer role for which it has no permission",
+                principal + " may not add these peer roles to the service: each role requires permission to write"
+                        + " the service of the same name",
                 "Select only peer roles that your bindings allow, or have an administrator with an unrestricted"
                         + " binding change the service.");
     }
@@ -165,7 +166,8 @@ final class ServiceErrors {
     static ErrorDetail nameNotCovered(String principal) {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
-                principal + " may not create the service: it has no permission for the peer role of the same name",
+                principal + " may not create the service: that requires permission for any peers whose role has the"
+                        + " same name, because the service would take over their traffic",
                 "Choose another name, or have an administrator with an unrestricted binding create the service.");
     }
 }

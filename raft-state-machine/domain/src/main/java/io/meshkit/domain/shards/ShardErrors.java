@@ -32,7 +32,8 @@ final class ShardErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 field,
                 "peer " + id + " cannot take the shard",
-                "Specify an ACTIVE peer. The exact reason is shown only to callers that may read the peer.");
+                "Specify a registered peer that is ACTIVE and has not left."
+                        + " The exact reason is shown only to callers that may read the peer.");
     }
 
     static ErrorDetail peerNotFound(String field, String id) {

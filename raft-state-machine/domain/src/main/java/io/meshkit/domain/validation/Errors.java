@@ -141,7 +141,7 @@ public final class Errors {
                 ErrorCode.LIMIT_EXCEEDED,
                 field,
                 field + " has " + value + " " + unit + ", but at most " + max + " are allowed",
-                "Reduce its size to the limit.");
+                "Use at most " + max + " " + unit + ".");
     }
 
     static ErrorDetail invalidId(String field, String value) {
