@@ -24,13 +24,13 @@ final class DirectoryErrors {
 
     static StartupException missing(Path directory) {
         return new StartupException(
-                "the data directory " + directory + " does not exist", "Create it, or correct node.data-dir.");
+                "the data directory " + directory + " does not exist", "Correct node.data-dir, or mount its volume. For a new node, create the directory.");
     }
 
     static StartupException inUse(Path directory) {
         return new StartupException(
                 "the data directory " + directory + " is in use by another process",
-                "Stop that process, or use another directory.");
+                "Stop that process, or set node.data-dir to another directory.");
     }
 
     static StartupException tooLittleSpace(ReplicaConfig config, long freeBytes) {
@@ -78,7 +78,7 @@ final class DirectoryErrors {
     static StartupException wrongCluster(ReplicaConfig config, String ownerId) {
         return new StartupException(
                 config.directory() + " belongs to cluster " + ownerId + ", not to " + config.clusterId(),
-                "Check the settings node.data-dir and cluster.id.");
+                "Set node.data-dir to this quorum's data directory, or correct cluster.id (the quorum's id).");
     }
 
     // --- The source of a disaster recovery ---

@@ -24,7 +24,8 @@ final class RatisErrors {
         return new StartupException(
                 "the Raft port " + config.selfMember().port() + " on " + config.bindHost() + " cannot be bound: "
                         + cause.getMessage(),
-                "Stop the process that uses the port, or correct listen.host and listen.raft-port.",
+                "Stop the process that uses the port, and check that listen.host is an address of this machine."
+                        + " The port is set by listen.raft-port, and must match the entry in members.",
                 cause);
     }
 

@@ -13,7 +13,8 @@ import java.util.List;
 
 /** Creates the errors of authentication and authorization. None of them may quote a credential. */
 final class AccessErrors {
-    private static final String TOKEN_HINT = "Check that the token is complete, and that this quorum issued it.";
+    private static final String TOKEN_HINT = "Check that the token is complete, and that this quorum issued it."
+                        + " If it has expired or was revoked, request a new one from an administrator.";
 
     private AccessErrors() {}
 
@@ -51,7 +52,8 @@ final class AccessErrors {
     // Client certificates
 
     static RefusedException certificateNotCurrent(String problem) {
-        return new RefusedException(problem, "Renew the certificate, or correct the node's clock if it is wrong.");
+        return new RefusedException(problem, "If the node's time is wrong, correct its clock. Otherwise reconnect with a certificate that is"
+                        + " valid now. A workload whose certificate has expired must join again with a join token.");
     }
 
     static RefusedException noSingleSpiffeId() {
@@ -80,7 +82,9 @@ final class AccessErrors {
     static ErrorDetail scopeNotHeld(Principal principal, long nowMs) {
         return forbidden(
                 "the x-mesh-scope header lists a scope that " + principal.name() + " does not hold",
-                "List only scopes from " + principal.scopeNames(nowMs) + ", or omit the header.");
+                principal.scopeNames(nowMs).isEmpty()
+                        ? "Omit the header."
+                        : "List only scopes from " + principal.scopeNames(nowMs) + ", or omit the header.");
     }
 
     static ErrorDetail scopeTooNarrow(Scope listed, Scope required) {

@@ -79,7 +79,8 @@ public final class AccessFile {
                         .put(matcher.group(2), raw);
             } else {
                 problems.add(raw.origin() + ": " + key
-                        + ": no such key; a principal has name, scopes, spiffe and token-sha256");
+                        + ": no such key; the file must have a list called principals, whose entries have name,"
+                        + " scopes (a list, such as [mesh.read]), spiffe and token-sha256");
             }
         });
         List<Entry> entries = new ArrayList<>();
@@ -102,16 +103,19 @@ public final class AccessFile {
         RawSetting name = fields.get("name");
         RawSetting spiffe = fields.get("spiffe");
         RawSetting hash = fields.get("token-sha256");
-        if (name == null || !NAME.matcher(name.text()).matches() || Caller.isReserved(name.text())) {
-            problems.add(location + ": name must be 1 to 128 characters (letters, digits and . _ @ : / -),"
-                    + " and must not start with any of "
+        if (name == null) {
+            problems.add(location + ": name must be given");
+        } else if (!NAME.matcher(name.text()).matches() || Caller.isReserved(name.text())) {
+            problems.add(location + ": name '" + name.text() + "' must be 1 to 128 characters (letters, digits and . _ @ : / -),"
+                    + " must start with a letter or digit, and must not start with any of "
                     + Caller.RESERVED);
         }
         if (spiffe == null && hash == null) {
             problems.add(location + ": spiffe or token-sha256 must be given");
         }
         if (spiffe != null && !SPIFFE.matcher(spiffe.text()).matches()) {
-            problems.add(location + ": spiffe must start with spiffe://, and have no more than 256 characters");
+            problems.add(location + ": spiffe must start with spiffe://, continue with only letters, digits and . _ / -"
+                        + " (no wildcards), and have no more than 256 characters");
         }
         byte[] hashBytes = null;
         if (hash != null) {
@@ -133,7 +137,7 @@ public final class AccessFile {
                 String name = field.getValue().text();
                 Optional<Scope> scope = Scopes.ofName(name);
                 if (scope.isEmpty()) {
-                    problems.add(location + ": '" + name + "' is not one of " + Scopes.names());
+                    problems.add(location + ": the scope '" + name + "' is not one of " + Scopes.names());
                 }
                 widestScope = Scopes.wider(widestScope, scope.orElse(Scope.SCOPE_UNSPECIFIED));
             }

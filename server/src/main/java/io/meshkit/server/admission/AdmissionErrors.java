@@ -69,7 +69,7 @@ final class AdmissionErrors {
         return RegistryException.of(
                 ErrorCode.DEADLINE_EXCEEDED,
                 "the read timed out after scanning " + (bytes >> 20) + " MiB of records",
-                "Use a narrower filter, such as a namespace or a role.");
+                "Use a narrower filter, such as a namespace or a role, or increase the timeout.");
     }
 
     static RegistryException streamStalled() {

@@ -51,7 +51,7 @@ final class BootstrapErrors {
                 ErrorCode.FORBIDDEN,
                 "renewal requires a client certificate, but " + principal
                         + " authenticated with another kind of credential",
-                "Present the certificate to be renewed over mTLS.");
+                "Present the certificate to be renewed over mTLS, and send no bearer token.");
     }
 
     static RegistryException memberOnClientPort(String principal) {
@@ -133,7 +133,8 @@ final class BootstrapErrors {
         return RegistryException.of(
                 ErrorCode.FORBIDDEN,
                 node + " is not a member of the quorum, so its member certificate cannot be renewed",
-                "Add the node to the quorum. Its certificate is then renewed automatically.");
+                "If the node is still joining, its certificate is renewed automatically once it is a member."
+                        + " If it was removed, stop it; it can only join again with a new id.");
     }
 
     static RegistryException noMemberCaKey() {
@@ -291,7 +292,7 @@ final class BootstrapErrors {
 
     static RegistryException missingCaKind() {
         return invalid(
-                "kind", "the kind of CA is missing or unknown", "Specify the client, workload, member or Raft CA.");
+                "kind", "the kind of CA is missing or unknown", "Use AUTHORITY_KIND_CLIENT, AUTHORITY_KIND_WORKLOAD, AUTHORITY_KIND_MEMBER or AUTHORITY_KIND_RAFT.");
     }
 
     static RegistryException invalidCaCertificate() {
@@ -305,7 +306,8 @@ final class BootstrapErrors {
         return invalid(
                 "certificate",
                 "the new CA must be valid now (" + now + ") and for at least " + daysMin + " more days",
-                "Check the clock of the machine that created it.");
+                "Check the clocks of this node and of the machine that created the CA."
+                        + " If both are correct, create a CA that is valid for longer.");
     }
 
     static RegistryException notSuccessor(CaKind kind) {
@@ -342,7 +344,8 @@ final class BootstrapErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 node + " cannot update its CA files: " + FileErrors.describe(cause),
-                "Make sure that the node can replace them, then repeat the command.",
+                "Check that the files contain PEM certificates and that the node can write to their directory,"
+                        + " then repeat the command.",
                 cause);
     }
 
@@ -376,13 +379,13 @@ final class BootstrapErrors {
     static RegistryException noKeyHolder(CaKind kind) {
         return rotationBlocked(
                 "cannot rotate the CA: no member accepts the key of the " + kind.displayName,
-                "Set bootstrap.share-issuing-keys to true on a member");
+                "Set bootstrap.share-issuing-keys to true on a member, or restore a member's deleted key file");
     }
 
     static RegistryException membersLagging(List<String> members, String failure, CaKind kind) {
         return rotationBlocked(
                 "the members " + members + " " + failure + " the new " + kind.displayName,
-                "Complete the previous step and check those members' logs");
+                "Check those members' logs for the cause, complete any rotation step that was skipped");
     }
 
     private static RegistryException rotationBlocked(String message, String remedy) {

@@ -83,6 +83,7 @@ final class ConfigErrors {
 
     static String invalidOrigin(String origin) {
         return "listen.cors-origins: '" + origin + "' is not an origin: give only scheme, host and port,"
+                        + " without a trailing slash,"
                 + " as in https://console.example.org:8443, or *";
     }
 
@@ -115,11 +116,13 @@ final class ConfigErrors {
     // JWT authentication
 
     static String missingJwtIssuer() {
-        return "authentication.jwt.issuer is required when the issuer's keys are configured";
+        return "authentication.jwt.issuer is required when jwks-file or jwks-url is set;"
+                        + " set it to the iss claim of the tokens";
     }
 
     static String missingJwksSource() {
-        return "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given";
+        return "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given,"
+                        + " because authentication.jwt.issuer is set";
     }
 
     static String twoJwksSources() {
@@ -133,7 +136,7 @@ final class ConfigErrors {
     static String invalidJwtPrefix(String prefix) {
         return "authentication.jwt.prefix: '" + prefix
                 + "' is not a valid prefix for principals: use letters, digits and . _ @ : / + = -,"
-                + " and avoid the reserved prefixes meshkit:, system: and spiffe:";
+                + " start with a letter or digit, and avoid the reserved prefixes meshkit:, system: and spiffe:";
     }
 
     static String unknownJwtAlgorithm(String name) {
@@ -170,6 +173,7 @@ final class ConfigErrors {
     }
 
     static String invalidTracingEndpoint(String setting) {
-        return setting + ": must be an http or https address without a user, such as http://localhost:4318";
+        return setting + ": must be an http or https address without a user name or password,"
+                        + " such as http://localhost:4318";
     }
 }
