@@ -16,15 +16,17 @@ final class ExperimentErrors {
 
     static RegistryException invalidTargets(String problem) {
         return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED, problem, "Target only voting members, and fewer than half of them.");
+                ErrorCode.PRECONDITION_FAILED, problem, "Target only voting members, and fewer than half of them."
+                        + " This needs a quorum of at least three voting members.");
     }
 
     static RegistryException notSteady(String problem) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "cannot start an experiment now: " + problem,
-                "Make sure that all members have chaos.enabled set, are ready,"
-                        + " and have no failing health probe with the tag 'steady'.");
+                "Retry when every member votes, is ready, has chaos.enabled set and enough disk space,"
+                        + " and has neither an active fault nor a failing health probe with the tag 'steady'."
+                        + " To check the members, run: omnirelay doctor");
     }
 
     static RegistryException targetNotLeader(String leader) {

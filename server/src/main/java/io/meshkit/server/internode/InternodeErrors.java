@@ -11,7 +11,8 @@ import io.meshkit.v1.ErrorDetail;
 /** Creates the errors of calls between members. */
 final class InternodeErrors {
     static final String FORMER_MEMBER_HINT =
-            "Stop that node, and replace its directory with the one that omnirelay quorum recover wrote for it.";
+            "Stop the former member, and replace its directory with the one that omnirelay quorum recover wrote for it."
+                        + " If it is not part of the recovered quorum, leave it stopped.";
 
     private InternodeErrors() {}
 

@@ -38,7 +38,8 @@ final class JwtErrors {
     static RefusedException algorithmNotAllowed(JwtRules rules) {
         return new RefusedException(
                 "the JWT's signature algorithm is not allowed",
-                "Configure the issuer to sign with one of " + rules.algorithmNames() + ".");
+                "Configure the issuer to sign with one of " + rules.algorithmNames()
+                        + ", or change the registry's authentication.jwt.algorithms.");
     }
 
     static RefusedException keysUnavailable() {
@@ -51,7 +52,8 @@ final class JwtErrors {
     static RefusedException unknownKey() {
         return new RefusedException(
                 "the JWT is signed by a key that is not in the issuer's key set",
-                "If the issuer has just rotated its keys, retry in a few seconds.");
+                "If the issuer has just rotated its keys, retry in a few seconds. Otherwise get a new token, and"
+                        + " check that the registry's authentication.jwt.jwks-url or jwks-file has that issuer's keys.");
     }
 
     static RefusedException invalidSignature() {
@@ -90,14 +92,16 @@ final class JwtErrors {
     static RefusedException missingPrincipal(JwtRules rules) {
         return new RefusedException(
                 "the JWT has no claim " + rules.principalClaim(),
-                "Get a token with that claim, which the registry uses as the principal name.");
+                "Get a token with that claim, which the registry uses as the principal name,"
+                        + " or change authentication.jwt.principal-claim.");
     }
 
     static RefusedException invalidPrincipal(JwtRules rules) {
         return new RefusedException(
                 "the JWT's claim " + rules.principalClaim() + " is not a valid principal name",
                 "The claim must have 1 to " + (256 - rules.prefix().length())
-                        + " characters (letters, digits and . _ @ : / + = -).");
+                        + " characters (letters, digits and . _ @ : / + = -)."
+                        + " To use another claim, change authentication.jwt.principal-claim.");
     }
 
     static RefusedException tooManyGroups(int count) {

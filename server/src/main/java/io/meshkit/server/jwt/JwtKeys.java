@@ -158,7 +158,7 @@ public final class JwtKeys implements AutoCloseable {
             LOG.warn(
                     "Failed to fetch the JWT issuer's keys; keeping {} cached keys: {}. Will retry; JWTs"
                             + " signed with any other key are refused meanwhile. If this repeats, check"
-                            + " authentication.jwt.jwks-url or jwks-file",
+                            + " authentication.jwt.jwks-url and jwks-ca, or jwks-file",
                     current().size(),
                     e.toString());
             return false;

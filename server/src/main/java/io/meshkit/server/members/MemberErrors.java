@@ -39,8 +39,8 @@ final class MemberErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "a membership change is in progress: " + change.getKind() + " " + change.getNode() + ", "
                         + change.getPhase(),
-                "Wait for it to finish, or stop the joining node if it cannot catch up."
-                        + " To see its progress, run: omnirelay quorum members list");
+                "Wait for it to finish, then retry. If a joining node cannot catch up, stop that node."
+                        + " To see the progress, run: omnirelay quorum members list");
     }
 
     static RegistryException changeNotCommitted() {
@@ -77,7 +77,8 @@ final class MemberErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 member.id() + " does not answer at " + member.addresses().node(),
-                "Retry if the node is still starting. Otherwise start it with node.initial-state:"
+                "Retry if the node is still starting. If it is running, check the address and the"
+                        + " firewall. It must be started with node.initial-state:"
                         + " join and a member certificate of this quorum for its node id.");
     }
 
@@ -144,7 +145,7 @@ final class MemberErrors {
     static StartupException quorumUnreachable(Collection<NodeId> tried) {
         return new StartupException(
                 "cannot join, because no member of the quorum answers; tried " + tried,
-                "List a running member in the setting members,"
+                "List a running member in the setting 'members', make sure that its node port is reachable,"
                         + " and check that the quorum trusts this node's tls.raft.certificate.");
     }
 

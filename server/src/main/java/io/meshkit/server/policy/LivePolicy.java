@@ -167,9 +167,10 @@ public final class LivePolicy implements ApplyListener {
                 .forEach(violations::add);
         if (!violations.isEmpty()) {
             LOG.error(
-                    "Config document {} conflicts with the settings of this node and is ignored; it"
+                    "Config document {} is invalid or conflicts with this node's settings, and is ignored; it"
                             + " violates the rules {}. The previous transport policy stays in use; correct the"
-                            + " document or the settings",
+                            + " document or the settings. The rules are explained in"
+                        + " docs/reference/transport.md#rules",
                     PolicyRule.DOCUMENT,
                     violations.stream().map(Finding::rule).toList());
             metrics.recordIgnoredDocument();

@@ -52,7 +52,8 @@ public final class ReloadRpcHandlers {
                     ErrorCode.PRECONDITION_FAILED,
                     "the settings of " + node + " were not reloaded, and the previous ones stay in use: "
                             + String.join("; ", reload.problems()),
-                    "Fix the file and retry. To check it first, run: omnirelay server run --check --config FILE");
+                    "Fix that node's configuration and retry. To check it first, run on its host:"
+                        + " omnirelay server run --check --config FILE");
         }
         return ReloadSettingsResponse.newBuilder()
                 .setNode(node)

@@ -249,7 +249,7 @@ final class RegionLink implements AutoCloseable {
     private void recordFailure(RuntimeException e) {
         if (lastResult.status().getReachable()) {
             LOG.warn(
-                    "Region {} does not answer: {}. Will retry; replication with it may be interrupted"
+                    "Failed to get the status of region {}: {}. Will retry; replication with it may be interrupted"
                             + " meanwhile. If this persists, run: omnirelay mesh replication status",
                     region.getName(),
                     describe(e));

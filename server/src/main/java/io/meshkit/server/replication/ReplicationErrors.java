@@ -110,6 +110,7 @@ final class ReplicationErrors {
         return RegistryException.of(
                 ErrorCode.NOT_FOUND,
                 "this region does not replicate with a region named " + region,
-                "To list the regions, run: omnirelay mesh replication status");
+                "Specify a region other than the one that you are connected to."
+                        + " To list the regions, run: omnirelay mesh replication status");
     }
 }

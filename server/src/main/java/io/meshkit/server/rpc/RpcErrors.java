@@ -38,7 +38,7 @@ final class RpcErrors {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
                 "the request has " + bytes + " bytes, but the limit is " + max,
-                "Split the request, or raise limits.request-bytes-max on every node.");
+                "Split the request, or raise limits.request-bytes-max (at most 2 MiB) on every node.");
     }
 
     static RegistryException readTooLarge(long bytesMax) {
@@ -46,7 +46,7 @@ final class RpcErrors {
                 ErrorCode.LIMIT_EXCEEDED,
                 "the request needs to load more than " + (bytesMax >> 20)
                         + " MiB of records, a sixth of this node's heap",
-                "Use a paged list, remove or shrink some of these records, or increase the heap.");
+                "Use a paged list, remove or shrink some of these records, or increase the node's heap.");
     }
 
     static RegistryException readMemoryExhausted(long bytesMax) {
@@ -112,7 +112,7 @@ final class RpcErrors {
     static RegistryException unknownVerb(String verb) {
         return invalid(
                 "verb",
-                "the verb is not the name of an RPC",
+                "the operation to check (verb) is not the name of an RPC",
                 suggestRpc(verb, Contract.rpcs().stream().map(Rpc::name).toList()));
     }
 
@@ -132,7 +132,8 @@ final class RpcErrors {
                 field,
                 field + " would match nothing, because the records of " + String.join(", ", rpcNames) + " have no "
                         + attribute,
-                "Restrict the binding in another way, for example by labels, or set force if this is intended.");
+                "Restrict the binding in another way, for example by labels,"
+                        + " or set force (--force in the CLI) if this is intended.");
     }
 
     static RegistryException notMutation(int index, String rpcName, SortedSet<String> mutations) {
@@ -167,7 +168,7 @@ final class RpcErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "cannot transfer leadership, because no other member is reachable and healthy",
-                "Start or repair another member first.");
+                "Start, repair or add another member first. To check the members, run: omnirelay quorum status");
     }
 
     private static String suggestRpc(String name, Collection<String> knownRpcs) {
