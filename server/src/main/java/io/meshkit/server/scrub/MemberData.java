@@ -51,7 +51,7 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
             LOG.warn(
                     "Failed to record the time of the scrub (checksum verification) in {}. The data is"
                             + " intact, but the node may scrub it again early after its next start. Check that the"
-                            + " file is writable",
+                            + " directory is writable and the disk is not full",
                     file(),
                     e);
         }

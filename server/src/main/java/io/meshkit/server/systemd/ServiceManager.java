@@ -75,7 +75,7 @@ public final class ServiceManager implements ServerHook {
             socket.send(state);
         } catch (IOException e) {
             LOG.warn(
-                    "Failed to notify the service manager of {}: {}. If this repeats, systemd may"
+                    "Failed to notify the service manager ({}): {}. If this repeats, systemd may"
                             + " consider this node hung and restart it; check NOTIFY_SOCKET",
                     state.replace('\n', ' '),
                     e.toString());

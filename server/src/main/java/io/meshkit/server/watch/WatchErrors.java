@@ -23,7 +23,7 @@ final class WatchErrors {
                         ErrorCode.COMPACTED,
                         "revision " + nextRevision + " has been compacted; the oldest available revision is "
                                 + oldestRevision,
-                        "Restart the watch from the initial state.")
+                        "Restart the watch from the initial state, without a start revision or resume token.")
                 .setCurrentRevision(newestRevision)
                 .setLowWatermarkRevision(oldestRevision)
                 .build());
@@ -33,21 +33,22 @@ final class WatchErrors {
         return invalid(
                 "watch.resumeToken",
                 "the resume token is malformed or was not issued by this registry",
-                "Pass resume_token unchanged, or restart the watch from the initial state.");
+                "Pass the token unchanged, or restart the watch from the initial state, without the token.");
     }
 
     static RegistryException tokenOfOtherQuorum() {
         return invalid(
                 "watch.resumeToken",
                 "the resume token is from another quorum",
-                "Restart the watch from the initial state.");
+                "Check the endpoints. If they are correct, restart the watch from the initial state,"
+                        + " without the token.");
     }
 
     static RegistryException tokenOfOtherFilter() {
         return invalid(
                 "watch.resumeToken",
                 "the resume token is from a watch with another filter",
-                "Resume with the same RPC and filter, or restart the watch from the initial state.");
+                "Resume with the same RPC and filter, or restart the watch from the initial state, without the token.");
     }
 
     // State of the node

@@ -47,7 +47,8 @@ record ConnectionLimits(int clientSocketsMax, int spare, int dnsSocketsMax) {
         if (clientSocketsMax < connectionsMax) {
             LOG.warn(
                     "This node accepts only {} client TCP connections, because its limit on open files is too low;"
-                            + " raise that limit (LimitNOFILE, ulimit -n), or lower limits.connections-max",
+                            + " raise that limit (LimitNOFILE, ulimit -n) and restart the node, or lower"
+                            + " limits.connections-max if that many are enough",
                     clientSocketsMax);
         }
     }

@@ -95,7 +95,8 @@ public record NodeContext(
         if (!principals.hasAdmin() && config.initialState() == ServerConfig.InitialState.NEW) {
             LOG.warn(
                     "The access file {} lists no administrator; add a principal with the scope mesh.admin,"
-                            + " or a new registry will be unusable",
+                            + " or a new registry will be unusable. If it has already started without one, run"
+                            + " omnirelay mesh access restore with the access file's path on the leader's host",
                     config.accessFile());
         }
         return principals;

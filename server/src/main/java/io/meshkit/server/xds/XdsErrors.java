@@ -32,7 +32,7 @@ final class XdsErrors {
         return RegistryException.of(
                 ErrorCode.NO_QUORUM,
                 "this node cannot confirm with a majority of the members that its service data is current",
-                "Connect to another node.");
+                "Connect to another node. If all nodes report this, run: omnirelay quorum status");
     }
 
     static RegistryException shuttingDown() {

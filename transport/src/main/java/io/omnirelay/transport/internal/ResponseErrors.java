@@ -15,7 +15,8 @@ public final class ResponseErrors {
                         ErrorCode.LIMIT_EXCEEDED,
                         "the call ran, but its response of " + bytes + " bytes exceeds maximum size " + bytesMax
                                 + " (the client's limit)",
-                        "Request or change fewer records in one call.")
+                        "Request or change fewer records in one call. If the call was a write, check its result"
+                                + " before you repeat it.")
                 .setApplied(ErrorDetail.Applied.APPLIED_UNKNOWN)
                 .build();
     }

@@ -43,8 +43,10 @@ final class PolicyErrors {
         return error(
                 "malformed",
                 path,
-                "the value is not a list of strings",
-                "Specify a list such as [\"http3\", \"grpc\"].");
+                "the value is not a list of non-empty strings",
+                path.endsWith(".encodings")
+                        ? "Specify a list such as [\"protobuf\", \"json\"]."
+                        : "Specify a list such as [\"http3\", \"grpc\"].");
     }
 
     static Finding tooManyEntries(String list, int count) {
@@ -196,7 +198,7 @@ final class PolicyErrors {
                 endpoint.name(),
                 "no preferred transport and encoding is available, so every call counts as a downgrade in"
                         + " the metrics; allowed calls still succeed",
-                "Enable and allow HTTP/3 or gRPC for this endpoint.");
+                "Enable and allow HTTP/3 or gRPC for this endpoint, with the protobuf encoding.");
     }
 
     static Finding downgradesAllowed(EndpointResult endpoint) {

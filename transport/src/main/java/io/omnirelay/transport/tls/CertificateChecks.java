@@ -107,7 +107,8 @@ public final class CertificateChecks {
                 String name = i == 0 ? label : "intermediate " + i + " of " + label;
                 checkValidity(name, chain[i], now, problems);
                 if (i > 0 && !isSignedBy(chain[i - 1], chain[i])) {
-                    problems.add(name + " did not sign the previous certificate in the chain");
+                    problems.add(name + " did not sign the previous certificate in the chain"
+                            + " (the file must list each certificate directly before its issuer)");
                 }
             }
         } catch (IllegalArgumentException e) {
@@ -120,8 +121,8 @@ public final class CertificateChecks {
             problems.add(label + " has expired at " + certificate.getNotAfter().toInstant());
         }
         if (now.isBefore(certificate.getNotBefore().toInstant())) {
-            problems.add(
-                    label + " is not valid before " + certificate.getNotBefore().toInstant());
+            problems.add(label + " is not valid before " + certificate.getNotBefore().toInstant()
+                    + " (if that time has passed, check this host's clock)");
         }
     }
 
@@ -193,7 +194,8 @@ public final class CertificateChecks {
             boolean isTrusted =
                     Arrays.stream(trustedCas).anyMatch(ca -> ca.equals(topOfChain) || isSignedBy(topOfChain, ca));
             if (!isTrusted) {
-                problems.add("no trusted CA has signed the certificate, so the other members would reject it");
+                problems.add("no trusted CA has signed the certificate, so the other members would reject it"
+                        + " (add its CA to the CA file, or any missing intermediates to the certificate file)");
             }
         }
     }

@@ -110,7 +110,7 @@ class PolicyEvaluatorTest {
                         + "Allow one of http3+raw, http2+raw, http1+raw, or enable another transport.; "
                         + "{'endpoints':[{'name':'/metrics','encodings':['json']}]}",
                 "nothing-preferred-served; WARNING; meshkit.v1.PeerService; Enable and allow HTTP/3"
-                        + " or gRPC for this endpoint.; "
+                        + " or gRPC for this endpoint, with the protobuf encoding.; "
                         + "{'endpoints':[{'name':'meshkit.v1.PeerService','transports':['http1']}]}",
                 "downgrade-allowed; INFO; meshkit.v1.PeerService; To refuse them, restrict category control-plane.; {}",
                 "refused; INFO; meshkit.v1.PeerService; ``; {'categories':[" + STRICT + "]}",

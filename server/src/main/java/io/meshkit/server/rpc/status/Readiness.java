@@ -98,7 +98,8 @@ public final class Readiness {
                             + "For details, run: omnirelay quorum status");
         }
         if (draining) {
-            throw refusal(ErrorCode.NO_QUORUM, "this node is stopping");
+            throw RegistryException.of(
+                    ErrorCode.NO_QUORUM, "this node is stopping", "Use another node, or retry once it has restarted.");
         }
         if (barrier.knowsLeader()) {
             throw refusal(ErrorCode.NO_QUORUM, "this node is starting, and has not caught up with the quorum yet");
@@ -110,8 +111,8 @@ public final class Readiness {
         return RegistryException.of(
                 code,
                 message,
-                "Use another node, and check that a majority of the members are running and can reach"
-                        + " each other: omnirelay quorum status");
+                "Retry in a moment, or use another node. If this persists, check that a majority of the members"
+                        + " are running and can reach each other: omnirelay quorum status");
     }
 
     public boolean isReady() {

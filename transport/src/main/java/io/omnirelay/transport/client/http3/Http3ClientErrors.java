@@ -83,7 +83,9 @@ final class Http3ClientErrors {
 
     static Status notGrpc(int httpStatus, @Nullable CharSequence contentType) {
         return GrpcStatus.ofHttp(httpStatus)
-                .augmentDescription("expected a gRPC response, but got content type " + contentType + "; check the endpoint's port, and any proxy in between");
+                .augmentDescription("expected a gRPC response, but got "
+                        + (contentType == null ? "no content type" : "content type " + contentType)
+                        + "; check the endpoint's port, and any proxy in between");
     }
 
     static Status malformedResponse(Throwable cause) {

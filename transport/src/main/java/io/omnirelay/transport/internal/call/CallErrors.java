@@ -78,7 +78,8 @@ final class CallErrors {
         return Errors.toGrpc(call.error(
                         ErrorCode.INVALID_REQUEST,
                         "the request body did not arrive within " + DurationText.of(timeout),
-                        "Send the request message and half-close the stream right after the headers.")
+                        "Check for a slow network or a stalled client. A client must send the request message and"
+                                + " half-close the stream right after the headers.")
                 .build());
     }
 
@@ -92,13 +93,14 @@ final class CallErrors {
 
     static StatusRuntimeException serviceFailed() {
         return Status.UNKNOWN
-                .withDescription("the call failed unexpectedly in the server")
+                .withDescription("the call failed unexpectedly in the server; see the server's log")
                 .asRuntimeException();
     }
 
     static StatusRuntimeException unknownEncoding(String encoding) {
         return Status.UNIMPLEMENTED
-                .withDescription("the request is compressed with " + encoding + ", which the server does not support")
+                .withDescription("the request is compressed with " + encoding
+                        + ", which the server does not support; use gzip or no compression")
                 .asRuntimeException();
     }
 
