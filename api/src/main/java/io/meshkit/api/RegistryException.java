@@ -17,7 +17,11 @@ public final class RegistryException extends RuntimeException {
     private final ErrorDetail detail;
 
     public RegistryException(ErrorDetail detail, @Nullable Throwable cause) {
-        super(detail.getCode() + ": " + detail.getMessage(), cause, false, cause != null || detail.getCode().equals(ErrorCode.INVALID_REQUEST.name()));
+        super(
+                detail.getCode() + ": " + detail.getMessage(),
+                cause,
+                false,
+                cause != null || detail.getCode().equals(ErrorCode.INVALID_REQUEST.name()));
         this.detail = detail;
     }
 

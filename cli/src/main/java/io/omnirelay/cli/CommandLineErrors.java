@@ -45,7 +45,9 @@ final class CommandLineErrors {
     }
 
     static ErrorDetail io(IOException error) {
-        return internal("I/O error: " + FileErrors.describe(error), "Check the path, its permissions and the free disk space. " + DEBUG_HINT);
+        return internal(
+                "I/O error: " + FileErrors.describe(error),
+                "Check the path, its permissions and the free disk space. " + DEBUG_HINT);
     }
 
     static ErrorDetail unexpected(Exception error) {

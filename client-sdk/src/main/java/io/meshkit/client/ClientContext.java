@@ -129,7 +129,8 @@ public record ClientContext(
         }
         for (Object key : map.keySet()) {
             if (key == null || !allowedKeys.contains(key)) {
-                throw new IllegalArgumentException(subject + " has the unknown key " + key + "; expected one of " + String.join(", ", new TreeSet<>(allowedKeys)));
+                throw new IllegalArgumentException(subject + " has the unknown key " + key + "; expected one of "
+                        + String.join(", ", new TreeSet<>(allowedKeys)));
             }
         }
         return map;

@@ -5,8 +5,6 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.DurationText;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -19,7 +17,6 @@ final class ClientErrors {
             "Specify a directory that was written by omnirelay mesh bootstrap join.";
 
     private ClientErrors() {}
-
 
     // Creating a client
 

@@ -19,7 +19,8 @@ class RemediationTest {
     @Test
     void text_withHint_addsNoAdviceForTheCode() {
         for (ErrorCode code : ErrorCode.values()) {
-            assertThat(Remediation.text(RegistryException.detail(code, "m", "Use another backup.").build()))
+            assertThat(Remediation.text(RegistryException.detail(code, "m", "Use another backup.")
+                            .build()))
                     .isEqualTo("Use another backup.");
         }
     }

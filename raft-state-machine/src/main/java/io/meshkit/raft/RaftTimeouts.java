@@ -28,8 +28,9 @@ public record RaftTimeouts(
         requirePositive("request", request);
         requirePositive("readRound", readRound);
         if (electionMax.compareTo(electionMin) <= 0 || firstElectionMax.compareTo(firstElectionMin) <= 0) {
-            throw new IllegalArgumentException("an election timeout's maximum must exceed its minimum, so that members do not all start"
-                        + " an election at once");
+            throw new IllegalArgumentException(
+                    "an election timeout's maximum must exceed its minimum, so that members do not all start"
+                            + " an election at once");
         }
     }
 

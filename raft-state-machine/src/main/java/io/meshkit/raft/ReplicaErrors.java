@@ -52,7 +52,8 @@ public final class ReplicaErrors {
     }
 
     public static RegistryException majorityTimedOut(long timeoutMs) {
-        return noQuorum("a majority of the members did not respond to the leader within " + Quantities.formatMs(timeoutMs));
+        return noQuorum(
+                "a majority of the members did not respond to the leader within " + Quantities.formatMs(timeoutMs));
     }
 
     public static RegistryException deadlineDuringRead() {
@@ -70,7 +71,8 @@ public final class ReplicaErrors {
     // --- Mutations ---
 
     public static RegistryException mutationTooLarge(long bytes, long bytesMax) {
-        return tooLarge("the mutation has " + Quantities.formatBytes(bytes) + ", which exceeds the limit of " + Quantities.formatBytes(bytesMax));
+        return tooLarge("the mutation has " + Quantities.formatBytes(bytes) + ", which exceeds the limit of "
+                + Quantities.formatBytes(bytesMax));
     }
 
     public static RegistryException entryTooLarge() {
@@ -145,11 +147,13 @@ public final class ReplicaErrors {
 
     /** Reports that the deadline passed before anything was appended, or during a read. */
     private static RegistryException deadlineNotApplied(String message) {
-        return new RegistryException(
-                RegistryException.detail(ErrorCode.DEADLINE_EXCEEDED, message, "Retry with a longer deadline (--timeout in the CLI). If it times out again, run:"
-                        + " omnirelay quorum status")
-                        .setApplied(ErrorDetail.Applied.APPLIED_NO)
-                        .build());
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        message,
+                        "Retry with a longer deadline (--timeout in the CLI). If it times out again, run:"
+                                + " omnirelay quorum status")
+                .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                .build());
     }
 
     /** Reports that the deadline passed during replication, so the mutation may or may not be applied. */

@@ -279,7 +279,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
             LOG.error(
                     "This node has stopped trying to repair itself: {}. Restarting it {} times within an hour has not"
                             + " helped. If omnirelay quorum status shows a majority that is ready without it, stop it, move"
-                        + " its data directory {} aside and start it: it then copies their data. Otherwise keep the directory,"
+                            + " its data directory {} aside and start it: it then copies their data. Otherwise keep the directory,"
                             + " and check the disk and the network",
                     reason,
                     RESTARTS_MAX,

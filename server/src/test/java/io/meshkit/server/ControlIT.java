@@ -341,7 +341,9 @@ class ControlIT {
             HttpResponse<String> begun = rest.begin(Duration.ofSeconds(20), READER_TOKEN, "GET", path, "");
 
             assertThat(begun.statusCode()).as(path).isEqualTo(200);
-            assertThat(begun.headers().firstValue("content-type")).as(path).hasValue("text/event-stream; charset=utf-8");
+            assertThat(begun.headers().firstValue("content-type"))
+                    .as(path)
+                    .hasValue("text/event-stream; charset=utf-8");
         }
     }
 

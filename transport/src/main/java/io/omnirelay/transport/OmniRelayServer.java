@@ -412,8 +412,10 @@ public final class OmniRelayServer implements AutoCloseable {
                     reason = e.getMessage();
                 }
             }
-            LOG.warn("Failed to start HTTP/3; the HTTPS port serves only HTTP/2 and HTTP/1.1: {}."
-                        + " To serve HTTP/3, fix the cause and restart the server", reason);
+            LOG.warn(
+                    "Failed to start HTTP/3; the HTTPS port serves only HTTP/2 and HTTP/1.1: {}."
+                            + " To serve HTTP/3, fix the cause and restart the server",
+                    reason);
             return null;
         }
 

@@ -76,7 +76,9 @@ final class CommonErrors {
 
     static RegistryException nothingToUpdate() {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "nothing to update", "Specify at least one field to change (see --help), or --file.");
+                ErrorCode.INVALID_REQUEST,
+                "nothing to update",
+                "Specify at least one field to change (see --help), or --file.");
     }
 
     static RegistryException levelTooLow(String option, int level, int currentLevel) {

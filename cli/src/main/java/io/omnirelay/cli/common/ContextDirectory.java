@@ -17,7 +17,8 @@ public final class ContextDirectory {
         if (parent != null && !Files.exists(absolute, LinkOption.NOFOLLOW_LINKS)) {
             checkWritable(parent);
         } else {
-            TemporaryFile.create(absolute, ".tmp-", "", TemporaryFile.Access.OWNER_ONLY).close();
+            TemporaryFile.create(absolute, ".tmp-", "", TemporaryFile.Access.OWNER_ONLY)
+                    .close();
         }
     }
 }

@@ -129,7 +129,8 @@ public final class ContextCommand {
         StateDirectory.of(streams.environment()).rememberContext(file);
         streams.out().println("context " + name + ": selected");
         if (ContextResolver.resolve(NO_CONTEXT_OPTION, streams).source() == ContextResolver.Source.ENVIRONMENT) {
-            streams.note(ContextResolver.VARIABLE + " is set and takes precedence; unset it to use the selected context");
+            streams.note(
+                    ContextResolver.VARIABLE + " is set and takes precedence; unset it to use the selected context");
         }
         return 0;
     }

@@ -33,6 +33,9 @@ final class ContextErrors {
 
     static RegistryException versionQueryFailed(CompletionException cause) {
         return RegistryException.of(
-                ErrorCode.INTERNAL, "unexpected error while querying a node's version: " + cause, "To check the nodes, run: omnirelay quorum status", cause);
+                ErrorCode.INTERNAL,
+                "unexpected error while querying a node's version: " + cause,
+                "To check the nodes, run: omnirelay quorum status",
+                cause);
     }
 }

@@ -52,7 +52,8 @@ public final class MachineProbe {
         OptionalLong limit = parseOpenFileLimit(readOrEmpty(process.resolve("limits")));
         findings.add(
                 limit.isEmpty()
-                        ? Check.OPEN_FILES.unknown(node, "failed to read the limit on open files from /proc for process " + pid)
+                        ? Check.OPEN_FILES.unknown(
+                                node, "failed to read the limit on open files from /proc for process " + pid)
                         : MachineChecks.checkOpenFiles(node, limit.getAsLong(), settings));
         return findings;
     }

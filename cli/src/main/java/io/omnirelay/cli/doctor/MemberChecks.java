@@ -60,8 +60,8 @@ public final class MemberChecks {
             return Check.DISK_ROOM
                     .warning(
                             node,
-                            "disk low, " + Quantity.formatBytes(freeBytes) + " free: writes that add data are refused while this member is"
-                                    + " the leader",
+                            "disk low, " + Quantity.formatBytes(freeBytes)
+                                    + " free: writes that add data are refused while this member is" + " the leader",
                             "Free up disk space. Until then, if this member is the leader, run")
                     .withCommand("omnirelay quorum transfer-leadership");
         }

@@ -30,10 +30,7 @@ public final class ServerCheckFindings {
     private static List<Finding> tlsFindings(String node, String output, int exitCode) {
         List<Finding> findings = new ArrayList<>();
         TLS_PROBLEM.matcher(output).results().forEach(line -> findings.add(Check.TLS.warning(node, line.group(1), "")));
-        TLS_NOTE
-                .matcher(output)
-                .results()
-                .forEach(line -> findings.add(Check.TLS.unknown(node, line.group(1))));
+        TLS_NOTE.matcher(output).results().forEach(line -> findings.add(Check.TLS.unknown(node, line.group(1))));
         if (!findings.isEmpty()) {
             return findings;
         }

@@ -292,8 +292,11 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private static Finding unresponsiveWarning(NodeStatus nodeStatus, ErrorDetail error) {
-        CommandHint hint = Objects.requireNonNullElse(nodeStatus.localHint(), CommandHint.ofServerText(error.getHint()));
-        return Check.MEMBER.warning(nodeStatus.node(), error.getMessage(), hint.text()).withCommand(hint.command());
+        CommandHint hint =
+                Objects.requireNonNullElse(nodeStatus.localHint(), CommandHint.ofServerText(error.getHint()));
+        return Check.MEMBER
+                .warning(nodeStatus.node(), error.getMessage(), hint.text())
+                .withCommand(hint.command());
     }
 
     private void checkHttp3(Session session) {

@@ -102,7 +102,9 @@ final class HashCommand implements Callable<Integer> {
             printer.finish();
             if (diverged) {
                 streams.err().println("error: CORRUPTION: nodes at the same revision have different hashes");
-                streams.err().println("hint: A node whose hashes differ from the majority's may have corrupted data. See \"Corrupted data\" in docs/operations/disks.md");
+                streams.err()
+                        .println(
+                                "hint: A node whose hashes differ from the majority's may have corrupted data. See \"Corrupted data\" in docs/operations/disks.md");
             }
         } else {
             List<Mapping> nodes = hashes.stream()

@@ -90,7 +90,8 @@ final class QuorumErrors {
     static RegistryException invalidHostCount(List<String> hosts) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "--host: " + hosts.size() + " hosts are not a valid quorum size", "Specify 1, 3, 5 or 7 hosts.");
+                "--host: " + hosts.size() + " hosts are not a valid quorum size",
+                "Specify 1, 3, 5 or 7 hosts.");
     }
 
     static RegistryException duplicateHost(List<String> hosts) {
@@ -133,7 +134,10 @@ final class QuorumErrors {
     }
 
     static ErrorDetail majorityLost(Finding finding, LostMembers lostMembers) {
-        return RegistryException.detail(ErrorCode.NO_QUORUM, finding.observation(), lostMembers.hint().onOneLine())
+        return RegistryException.detail(
+                        ErrorCode.NO_QUORUM,
+                        finding.observation(),
+                        lostMembers.hint().onOneLine())
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)
                 .build();
     }

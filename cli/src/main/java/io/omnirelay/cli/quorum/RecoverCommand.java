@@ -330,7 +330,14 @@ final class RecoverCommand implements Callable<Integer> {
             throws IOException {
         RecoverySource source;
         try (RecoveryProgress progress = new RecoveryProgress(quorum.streams(), () -> "verifying the source")) {
-            source = RecoverySource.open(from, history, layout, context.clusterId(), scratch, quorum.streams().in(), progress::println);
+            source = RecoverySource.open(
+                    from,
+                    history,
+                    layout,
+                    context.clusterId(),
+                    scratch,
+                    quorum.streams().in(),
+                    progress::println);
         }
         RecoveryTask.Builder task = source.task().toBuilder().addAllRecordedAuthorities(reportedCas);
         task.getRenewalsBuilder().setAccept(renewalPolicy);
@@ -409,8 +416,10 @@ final class RecoverCommand implements Callable<Integer> {
         }
         // Runs the server's recovery tool in a child JVM, which builds the new data directories.
         RecoveryReport report;
-        try (RecoveryProgress progress = new RecoveryProgress(quorum.streams(), () -> RecoveryProcess.currentStep(workDirectory))) {
-            report = RecoveryProcess.run(task.build(), workDirectory, quorum.streams().environment());
+        try (RecoveryProgress progress =
+                new RecoveryProgress(quorum.streams(), () -> RecoveryProcess.currentStep(workDirectory))) {
+            report = RecoveryProcess.run(
+                    task.build(), workDirectory, quorum.streams().environment());
         }
         // prepare() creates the nodes' other files, such as certificates, and fails if the local CA keys are outdated.
         return new RecoveryBuild(
@@ -450,7 +459,10 @@ final class RecoverCommand implements Callable<Integer> {
         if (!manuallyStartedNodes.isEmpty()) {
             quorum.streams()
                     .out()
-                    .println("Start " + String.join(", ", manuallyStartedNodes) + ". On this machine, run: " + quorum.upCommandText(layout) + "\nFor another host, first copy access.yaml, tls/ca.pem, tls/raft-ca.pem and the node's whole directory, including data/, over the files there.");
+                    .println(
+                            "Start " + String.join(", ", manuallyStartedNodes) + ". On this machine, run: "
+                                    + quorum.upCommandText(layout)
+                                    + "\nFor another host, first copy access.yaml, tls/ca.pem, tls/raft-ca.pem and the node's whole directory, including data/, over the files there.");
             return 0;
         }
         quorum.dataDirectory = layout.directory();

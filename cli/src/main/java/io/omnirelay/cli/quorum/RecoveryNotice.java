@@ -64,7 +64,8 @@ record RecoveryNotice(
     private List<String> clockWarnings() {
         return report.getFirstRevision() <= TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis())
                 ? List.of()
-                : List.of("The fencing tokens in the recovery source are ahead of this machine's clock. A second recovery from this source could therefore issue the same tokens again. Check the clock, and use this source only once.");
+                : List.of(
+                        "The fencing tokens in the recovery source are ahead of this machine's clock. A second recovery from this source could therefore issue the same tokens again. Check the clock, and use this source only once.");
     }
 
     private List<String> regionWarnings() {
@@ -114,8 +115,9 @@ record RecoveryNotice(
         if (rejoins()) {
             out.println("The quorum rejoins its replication as a follower. It serves no clients until the primary's"
                     + " records have replaced its own.");
-            out.println("Lost: every change after revision " + report.getLastRevision()
-                    + " that was not replicated. A credential that was revoked later is valid again, unless the regions share credentials. A credential that this region first issued later is not valid here.");
+            out.println(
+                    "Lost: every change after revision " + report.getLastRevision()
+                            + " that was not replicated. A credential that was revoked later is valid again, unless the regions share credentials. A credential that this region first issued later is not valid here.");
         } else {
             out.println("Lost: every change after revision " + report.getLastRevision()
                     + ". A credential that was revoked later is valid again, and one that was first issued"

@@ -23,7 +23,8 @@ final class RecoveryProgress implements AutoCloseable {
     RecoveryProgress(Streams streams, Supplier<String> step) {
         this.streams = streams;
         this.progress = new Progress(streams);
-        var unused = timer.scheduleWithFixedDelay(() -> show(step.get()), INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        var unused =
+                timer.scheduleWithFixedDelay(() -> show(step.get()), INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
     private synchronized void show(String step) {

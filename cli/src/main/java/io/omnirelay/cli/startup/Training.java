@@ -199,6 +199,8 @@ public record Training(Installation installation, Layout layout, Map<String, Str
 
     private static RegistryException trainingError(String description) {
         return RegistryException.of(
-                ErrorCode.INTERNAL, description, "Everything works without the startup caches, but starts more slowly.");
+                ErrorCode.INTERNAL,
+                description,
+                "Everything works without the startup caches, but starts more slowly.");
     }
 }

@@ -109,7 +109,8 @@ class ServiceMonitorTest {
         }
         List<String> log = new ArrayList<>();
 
-        LocalService.verify(List.of(new LocalService(peer.build(), Duration.ofMinutes(1), List.of())), client, log::add);
+        LocalService.verify(
+                List.of(new LocalService(peer.build(), Duration.ofMinutes(1), List.of())), client, log::add);
 
         assertThat(log)
                 .filteredOn(line -> line.contains("gets no calls"))

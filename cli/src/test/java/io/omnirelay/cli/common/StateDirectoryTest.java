@@ -15,7 +15,8 @@ class StateDirectoryTest {
         Path other = home.resolve("other");
 
         assertThat(StateDirectory.of(Map.of("HOME", home.toString())).path()).isEqualTo(state);
-        assertThat(StateDirectory.of(Map.of("HOME", home.toString(), "OMNIRELAY_STATE_DIR", other.toString())).path())
+        assertThat(StateDirectory.of(Map.of("HOME", home.toString(), "OMNIRELAY_STATE_DIR", other.toString()))
+                        .path())
                 .isEqualTo(other);
     }
 }

@@ -231,7 +231,8 @@ class BootstrapCommandTest {
 
     @Test
     void revokeCertificate_unconfirmedOrUnclear_isRefusedHere() {
-        assertThat(run("mesh bootstrap revoke-certificate 4a").err()).contains("the request to revoke 4a was not confirmed");
+        assertThat(run("mesh bootstrap revoke-certificate 4a").err())
+                .contains("the request to revoke 4a was not confirmed");
         assertThat(run("mesh bootstrap revoke-certificate --yes").exitCode()).isEqualTo(2);
         assertThat(run("mesh bootstrap revoke-certificate 4a --batch rack --yes")
                         .err())

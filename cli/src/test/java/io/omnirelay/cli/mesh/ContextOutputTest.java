@@ -21,7 +21,12 @@ class ContextOutputTest extends CommandFixture {
     }
 
     private Path grantedContext() {
-        registry.server().on("IssueToken", request -> IssueTokenResponse.newBuilder().setSecret("secret").build());
+        registry.server()
+                .on(
+                        "IssueToken",
+                        request -> IssueTokenResponse.newBuilder()
+                                .setSecret("secret")
+                                .build());
         Path target = directory.resolve("team");
         Cli.Result granted = grant("first", target);
         assertThat(granted.exitCode()).as(granted.err()).isZero();
@@ -61,10 +66,13 @@ class ContextOutputTest extends CommandFixture {
 
     @Test
     void join_toAnUnwritableDirectory_failsBeforeItNeedsTheToken() throws Exception {
-        int port = ClientContext.load(registry.server().context()).endpoints().getFirst().grpcPort();
+        int port = ClientContext.load(registry.server().context())
+                .endpoints()
+                .getFirst()
+                .grpcPort();
 
-        Cli.Result refused =
-                cli.run("mesh", "bootstrap", "join", "--server=127.0.0.1:" + port, "--out=" + file("plain", "") + "/web");
+        Cli.Result refused = cli.run(
+                "mesh", "bootstrap", "join", "--server=127.0.0.1:" + port, "--out=" + file("plain", "") + "/web");
 
         assertThat(refused.err()).contains("cannot write to", "The token was not used.");
     }

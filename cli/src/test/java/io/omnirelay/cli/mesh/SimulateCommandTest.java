@@ -9,7 +9,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SimulateCommandTest extends CommandFixture {
     @ParameterizedTest
-    @CsvSource({"a=heavy,ID[=WEIGHT][@REGION[/ZONE]]", "=2,ID[=WEIGHT][@REGION[/ZONE]]", "a=1.2.3,a number as the weight"})
+    @CsvSource({
+        "a=heavy,ID[=WEIGHT][@REGION[/ZONE]]",
+        "=2,ID[=WEIGHT][@REGION[/ZONE]]",
+        "a=1.2.3,a number as the weight"
+    })
     void invalidSimNode_isRefusedWithItsValueAndTheExpectedForm(String node, String expectedForm) {
         Cli.Result refused = cli.run("mesh", "shards", "simulate", "--namespace=orders", "--sim-node", node);
 

@@ -166,7 +166,8 @@ class RestartCommandTest {
         Cli.Result failed = run("restart", "--exec", "true");
 
         assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(failed.err()).contains("node-2 to serve again after the restart command: its old process is still running");
+        assertThat(failed.err())
+                .contains("node-2 to serve again after the restart command: its old process is still running");
     }
 
     @Test

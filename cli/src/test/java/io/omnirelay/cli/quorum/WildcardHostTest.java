@@ -13,7 +13,10 @@ class WildcardHostTest extends CommandFixture {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "0", "::", "[::]", "::ffff:0.0.0.0"})
     void wildcard_isRefusedAsAMembersHost(String host) {
-        int port = ClientContext.load(registry.server().context()).endpoints().getFirst().grpcPort();
+        int port = ClientContext.load(registry.server().context())
+                .endpoints()
+                .getFirst()
+                .grpcPort();
         for (String command : List.of(
                 "quorum init --host=",
                 "quorum init --host=127.0.0.1 --shared-host=",

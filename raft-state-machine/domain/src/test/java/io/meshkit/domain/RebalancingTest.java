@@ -361,7 +361,10 @@ class RebalancingTest {
     void refusalsSayWhatToDo() {
         fleet.shards(4).start("a", "b").settleFor(5_000);
         refused(create(move("nobody", "a")), ErrorCode.PRECONDITION_FAILED, "shard orders/nobody does not exist");
-        refused(create(move("s0000", "zzz")), ErrorCode.PRECONDITION_FAILED, "s0000 to peer zzz: the peer is not registered");
+        refused(
+                create(move("s0000", "zzz")),
+                ErrorCode.PRECONDITION_FAILED,
+                "s0000 to peer zzz: the peer is not registered");
         refused(
                 CreateRebalancePlanRequest.newBuilder()
                         .setNamespace(ShardFleet.NS)

@@ -192,13 +192,13 @@ public final class DiskMonitor implements AutoCloseable {
                         "The disk of {} is slow: a sync takes {}, which can delay writes. Check the disk and"
                                 + " what else uses it",
                         ownReport.path(),
- Quantities.formatMs(ownReport.delayMs()));
+                        Quantities.formatMs(ownReport.delayMs()));
             case STALLED ->
                 LOG.error(
                         "The disk of {} has not responded for {}; this node cannot write until it does."
                                 + " Check the disk",
                         ownReport.path(),
- Quantities.formatMs(ownReport.delayMs()));
+                        Quantities.formatMs(ownReport.delayMs()));
         }
     }
 

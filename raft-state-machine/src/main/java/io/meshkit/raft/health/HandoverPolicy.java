@@ -153,7 +153,7 @@ final class HandoverPolicy {
         String reason = isStalled()
                 ? "the disk of " + dataDirectory + " has not responded for " + Quantities.formatMs(delayMs)
                 : "the disk of " + dataDirectory + " takes " + Quantities.formatMs(delayMs)
- + " to sync, much longer than the disks of a majority of the members";
+                        + " to sync, much longer than the disks of a majority of the members";
         long sinceTransferMs = transferTerm == raft.term() ? nowMs - transferAtMs : Long.MAX_VALUE;
         if (sinceTransferMs >= TRANSFER_RETRY_MS) {
             Optional<NodeId> target = raft.followers().stream()
@@ -182,8 +182,9 @@ final class HandoverPolicy {
         backoffUntilMs = nowMs + backoffMs;
         return resign(
                 raft,
-                "its followers answer heartbeats, but have acknowledged no entry for " + Quantities.formatMs(replicationWaitMs)
- + "; check whether the network drops large packets from this node");
+                "its followers answer heartbeats, but have acknowledged no entry for "
+                        + Quantities.formatMs(replicationWaitMs)
+                        + "; check whether the network drops large packets from this node");
     }
 
     private Optional<Action> resign(RaftView raft, String reason) {

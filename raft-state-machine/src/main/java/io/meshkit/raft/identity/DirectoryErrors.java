@@ -24,7 +24,8 @@ final class DirectoryErrors {
 
     static StartupException missing(Path directory) {
         return new StartupException(
-                "the data directory " + directory + " does not exist", "Correct node.data-dir, or mount its volume. For a new node, create the directory.");
+                "the data directory " + directory + " does not exist",
+                "Correct node.data-dir, or mount its volume. For a new node, create the directory.");
     }
 
     static StartupException inUse(Path directory) {
@@ -36,7 +37,8 @@ final class DirectoryErrors {
     static StartupException tooLittleSpace(ReplicaConfig config, long freeBytes) {
         return new StartupException(
                 "the disk of " + config.directory() + " has " + Quantities.formatBytes(freeBytes)
- + " free, but raft.free-space-bytes-min requires " + Quantities.formatBytes(config.limits().freeSpaceBytesMin()),
+                        + " free, but raft.free-space-bytes-min requires "
+                        + Quantities.formatBytes(config.limits().freeSpaceBytesMin()),
                 "Free disk space, and start the node again.");
     }
 
@@ -57,8 +59,7 @@ final class DirectoryErrors {
 
     static StartupException dataLost(NodeId self, String reason) {
         return new StartupException(
-                reason + ", but " + self
-                        + " has run before, so it has lost data that the quorum relies on",
+                reason + ", but " + self + " has run before, so it has lost data that the quorum relies on",
                 StartupException.LOST_DATA_HINT);
     }
 
@@ -85,7 +86,8 @@ final class DirectoryErrors {
 
     static StartupException sourceWithoutIdentity(Path directory) {
         return new StartupException(
-                directory + " is not a member's data directory: it has no file '" + Identity.FILE + "'", "Specify a member's data directory with --from.");
+                directory + " is not a member's data directory: it has no file '" + Identity.FILE + "'",
+                "Specify a member's data directory with --from.");
     }
 
     static StartupException sourceOfAnotherCluster(Path directory, Identity identity, UUID clusterId) {

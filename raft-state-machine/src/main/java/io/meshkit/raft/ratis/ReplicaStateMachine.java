@@ -390,7 +390,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
                     install(pending.fetched());
                     pendingInstall = null;
                 } catch (IOException | RuntimeException e) {
-                    dependencies.fatalHandler().fatal("the fetched snapshot cannot be installed (check the disk and its free space)", e);
+                    dependencies
+                            .fatalHandler()
+                            .fatal("the fetched snapshot cannot be installed (check the disk and its free space)", e);
                     throw e;
                 }
             }

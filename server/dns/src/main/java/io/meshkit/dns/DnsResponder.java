@@ -129,7 +129,10 @@ public final class DnsResponder {
         } catch (Zone.UnavailableException e) {
             return Rcode.SERVFAIL;
         } catch (RuntimeException e) {
-            LOG.error("Failed to answer DNS query {}; responding with SERVFAIL. If this repeats, report a bug", question, e);
+            LOG.error(
+                    "Failed to answer DNS query {}; responding with SERVFAIL. If this repeats, report a bug",
+                    question,
+                    e);
             return Rcode.SERVFAIL;
         }
     }

@@ -14,7 +14,7 @@ import java.util.List;
 /** Creates the errors of authentication and authorization. None of them may quote a credential. */
 final class AccessErrors {
     private static final String TOKEN_HINT = "Check that the token is complete, and that this quorum issued it."
-                        + " If it has expired or was revoked, request a new one from an administrator.";
+            + " If it has expired or was revoked, request a new one from an administrator.";
 
     private AccessErrors() {}
 
@@ -52,7 +52,9 @@ final class AccessErrors {
     // Client certificates
 
     static RefusedException certificateNotCurrent(String problem) {
-        return new RefusedException(problem, "If the node's time is wrong, correct its clock. Otherwise reconnect with a certificate that is"
+        return new RefusedException(
+                problem,
+                "If the node's time is wrong, correct its clock. Otherwise reconnect with a certificate that is"
                         + " valid now. A workload whose certificate has expired must join again with a join token.");
     }
 

@@ -106,7 +106,8 @@ public final class AccessFile {
         if (name == null) {
             problems.add(location + ": name must be given");
         } else if (!NAME.matcher(name.text()).matches() || Caller.isReserved(name.text())) {
-            problems.add(location + ": name '" + name.text() + "' must be 1 to 128 characters (letters, digits and . _ @ : / -),"
+            problems.add(location + ": name '" + name.text()
+                    + "' must be 1 to 128 characters (letters, digits and . _ @ : / -),"
                     + " must start with a letter or digit, and must not start with any of "
                     + Caller.RESERVED);
         }
@@ -115,7 +116,7 @@ public final class AccessFile {
         }
         if (spiffe != null && !SPIFFE.matcher(spiffe.text()).matches()) {
             problems.add(location + ": spiffe must start with spiffe://, continue with only letters, digits and . _ / -"
-                        + " (no wildcards), and have no more than 256 characters");
+                    + " (no wildcards), and have no more than 256 characters");
         }
         byte[] hashBytes = null;
         if (hash != null) {

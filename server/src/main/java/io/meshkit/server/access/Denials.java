@@ -72,8 +72,13 @@ public final class Denials {
             }
         }
         if (denialsInWindow.incrementAndGet() <= LOGGED_PER_WINDOW) {
-            LOG.warn("Access denied ({}) for {} calling {}: {}. If this caller should have access,"
-                    + " check its credential and role bindings", code, principal, operation, message);
+            LOG.warn(
+                    "Access denied ({}) for {} calling {}: {}. If this caller should have access,"
+                            + " check its credential and role bindings",
+                    code,
+                    principal,
+                    operation,
+                    message);
         }
     }
 }

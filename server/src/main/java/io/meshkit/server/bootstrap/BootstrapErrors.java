@@ -292,7 +292,9 @@ final class BootstrapErrors {
 
     static RegistryException missingCaKind() {
         return invalid(
-                "kind", "the kind of CA is missing or unknown", "Use AUTHORITY_KIND_CLIENT, AUTHORITY_KIND_WORKLOAD, AUTHORITY_KIND_MEMBER or AUTHORITY_KIND_RAFT.");
+                "kind",
+                "the kind of CA is missing or unknown",
+                "Use AUTHORITY_KIND_CLIENT, AUTHORITY_KIND_WORKLOAD, AUTHORITY_KIND_MEMBER or AUTHORITY_KIND_RAFT.");
     }
 
     static RegistryException invalidCaCertificate() {

@@ -150,8 +150,8 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
                         || Files.isSameFile(clientTrustPath, config.bootstrap().serverTrust()))) {
             String setting =
                     Files.isSameFile(clientTrustPath, config.raftTls().ca()) ? "tls.raft.ca" : "bootstrap.server-trust";
-            throw new IOException("tls.client.ca is also the file of " + setting + "; the "
-                    + kind.displayName + " needs separate files");
+            throw new IOException("tls.client.ca is also the file of " + setting + "; the " + kind.displayName
+                    + " needs separate files");
         }
     }
 

@@ -83,7 +83,7 @@ final class ConfigErrors {
 
     static String invalidOrigin(String origin) {
         return "listen.cors-origins: '" + origin + "' is not an origin: give only scheme, host and port,"
-                        + " without a trailing slash,"
+                + " without a trailing slash,"
                 + " as in https://console.example.org:8443, or *";
     }
 
@@ -117,12 +117,12 @@ final class ConfigErrors {
 
     static String missingJwtIssuer() {
         return "authentication.jwt.issuer is required when jwks-file or jwks-url is set;"
-                        + " set it to the iss claim of the tokens";
+                + " set it to the iss claim of the tokens";
     }
 
     static String missingJwksSource() {
         return "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given,"
-                        + " because authentication.jwt.issuer is set";
+                + " because authentication.jwt.issuer is set";
     }
 
     static String twoJwksSources() {
@@ -174,6 +174,6 @@ final class ConfigErrors {
 
     static String invalidTracingEndpoint(String setting) {
         return setting + ": must be an http or https address without a user name or password,"
-                        + " such as http://localhost:4318";
+                + " such as http://localhost:4318";
     }
 }

@@ -16,7 +16,9 @@ final class ExperimentErrors {
 
     static RegistryException invalidTargets(String problem) {
         return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED, problem, "Target only voting members, and fewer than half of them."
+                ErrorCode.PRECONDITION_FAILED,
+                problem,
+                "Target only voting members, and fewer than half of them."
                         + " This needs a quorum of at least three voting members.");
     }
 

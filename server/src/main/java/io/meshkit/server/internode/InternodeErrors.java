@@ -12,7 +12,7 @@ import io.meshkit.v1.ErrorDetail;
 final class InternodeErrors {
     static final String FORMER_MEMBER_HINT =
             "Stop the former member, and replace its directory with the one that omnirelay quorum recover wrote for it."
-                        + " If it is not part of the recovered quorum, leave it stopped.";
+                    + " If it is not part of the recovered quorum, leave it stopped.";
 
     private InternodeErrors() {}
 
@@ -79,10 +79,9 @@ final class InternodeErrors {
     }
 
     private static RegistryException notProposed(Replica replica, String message) {
-        return new RegistryException(
-                RegistryException.detail(ErrorCode.NO_LEADER, message, "Retry in a moment.")
-                        .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
-                        .build());
+        return new RegistryException(RegistryException.detail(ErrorCode.NO_LEADER, message, "Retry in a moment.")
+                .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
+                .build());
     }
 
     static RegistryException notForwardable() {

@@ -41,8 +41,11 @@ public final class NodeServer implements AutoCloseable {
     private static final TransportEvents EVICTION_LOG = new TransportEvents() {
         @Override
         public void connectionRefused(SocketAddress remote, Refusal reason, String detail) {
-            LOG.warn("Refused a connection from {} on the node port: {}. Only members should use this port;"
-                    + " if this repeats, block other hosts with a firewall", remote, detail);
+            LOG.warn(
+                    "Refused a connection from {} on the node port: {}. Only members should use this port;"
+                            + " if this repeats, block other hosts with a firewall",
+                    remote,
+                    detail);
         }
     };
 

@@ -40,8 +40,11 @@ public final class ShutdownStack implements AutoCloseable {
                 if (e instanceof InterruptedException) {
                     Thread.currentThread().interrupt();
                 }
-                LOG.warn("Failed to close the component '{}'; continuing the shutdown."
-                        + " If this repeats, report it as a bug", component.name(), e);
+                LOG.warn(
+                        "Failed to close the component '{}'; continuing the shutdown."
+                                + " If this repeats, report it as a bug",
+                        component.name(),
+                        e);
             }
             long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             if (ms >= SLOW_CLOSE_MS) {

@@ -15,8 +15,8 @@ import java.util.List;
 
 /** Creates the errors of membership changes, rejoining and upgrades. */
 final class MemberErrors {
-    private static final String NEW_ID_HINT =
-            "Move the node's data directory aside," + " and add it under an id that has never been used in this quorum.";
+    private static final String NEW_ID_HINT = "Move the node's data directory aside,"
+            + " and add it under an id that has never been used in this quorum.";
     private static final String STATUS_HINT = "To check the members, run: omnirelay quorum status";
 
     private MemberErrors() {}

@@ -15,7 +15,8 @@ final class MemoryErrors {
                 "the in-memory registry cannot start: " + FileErrors.describe(cause),
                 cause instanceof IllegalArgumentException
                         ? "Correct the registry's settings."
-                        : "Check that its ports are free, and that it can access its files.", cause);
+                        : "Check that its ports are free, and that it can access its files.",
+                cause);
     }
 
     static StartupException notReady() {

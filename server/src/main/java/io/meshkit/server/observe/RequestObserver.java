@@ -145,7 +145,10 @@ public final class RequestObserver implements ServerInterceptor {
             if (revision >= 0) {
                 event = event.addKeyValue("revision", revision);
             }
-            event.log(level == Level.WARN ? "Request took longer than limits.slow-request-ms. If this repeats, run: omnirelay doctor" : "Request completed");
+            event.log(
+                    level == Level.WARN
+                            ? "Request took longer than limits.slow-request-ms. If this repeats, run: omnirelay doctor"
+                            : "Request completed");
         }
     }
 

@@ -170,7 +170,7 @@ public final class LivePolicy implements ApplyListener {
                     "Config document {} is invalid or conflicts with this node's settings, and is ignored; it"
                             + " violates the rules {}. The previous transport policy stays in use; correct the"
                             + " document or the settings. The rules are explained in"
-                        + " docs/reference/transport.md#rules",
+                            + " docs/reference/transport.md#rules",
                     PolicyRule.DOCUMENT,
                     violations.stream().map(Finding::rule).toList());
             metrics.recordIgnoredDocument();

@@ -131,7 +131,7 @@ record FileChecks(List<String> problems, List<String> notices, Set<String> unusa
         }
         if (existing == null || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
             problems.add(setting + ": " + directory + " cannot be written by this user;"
-                        + " it must be a writable directory, or one that this user can create");
+                    + " it must be a writable directory, or one that this user can create");
         }
     }
 }

@@ -53,7 +53,7 @@ public final class ReloadRpcHandlers {
                     "the settings of " + node + " were not reloaded, and the previous ones stay in use: "
                             + String.join("; ", reload.problems()),
                     "Fix that node's configuration and retry. To check it first, run on its host:"
-                        + " omnirelay server run --check --config FILE");
+                            + " omnirelay server run --check --config FILE");
         }
         return ReloadSettingsResponse.newBuilder()
                 .setNode(node)

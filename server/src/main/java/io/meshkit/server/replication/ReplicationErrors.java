@@ -60,7 +60,8 @@ final class ReplicationErrors {
     static RegistryException copyInterrupted(long recordCount) {
         return RegistryException.of(
                 ErrorCode.NO_QUORUM,
-                "the copy from the source region was interrupted after " + recordCount + (recordCount == 1 ? " record" : " records"),
+                "the copy from the source region was interrupted after " + recordCount
+                        + (recordCount == 1 ? " record" : " records"),
                 "Replication retries automatically. If this repeats, check the network between the regions.");
     }
 

@@ -92,8 +92,11 @@ public final class FailoverController {
         sleepMs = Math.max(INTERVAL_MS, SLEEP_FACTOR * elapsedMs(startNanos));
         findings.blocked().forEach((id, reason) -> {
             if (!reason.equals(blocked.get(id))) {
-                LOG.warn("Cluster {} has no healthy peer, and cannot fail over automatically: {}."
-                        + " Restore its peers, or fail over by hand: see docs/operations/cluster-failover.md", id, reason);
+                LOG.warn(
+                        "Cluster {} has no healthy peer, and cannot fail over automatically: {}."
+                                + " Restore its peers, or fail over by hand: see docs/operations/cluster-failover.md",
+                        id,
+                        reason);
             }
         });
         blocked = findings.blocked();

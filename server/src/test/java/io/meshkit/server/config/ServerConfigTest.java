@@ -244,11 +244,14 @@ class ServerConfigTest {
 
     @Test
     void load_valuesThatDoNotFitTogether_areRefused() throws Exception {
-        assertThat(problems("node.id=node-9")).containsExactly("node.id: node-9 is not in members [node-1]; add it there, or correct node.id");
+        assertThat(problems("node.id=node-9"))
+                .containsExactly("node.id: node-9 is not in members [node-1]; add it there, or correct node.id");
         assertThat(problems("listen.raft-port=1234")).anyMatch(problem -> problem.startsWith("listen: the ports"));
         assertThat(problems("raft.election-timeout-min-ms=2000"))
                 .anyMatch(problem -> problem.startsWith("raft.election-timeout-min-ms must be less"));
-        assertThat(problems("cluster.id=mine")).containsExactly("cluster.id: 'mine' is not a UUID; use the quorum's id, or run uuidgen for a new quorum");
+        assertThat(problems("cluster.id=mine"))
+                .containsExactly(
+                        "cluster.id: 'mine' is not a UUID; use the quorum's id, or run uuidgen for a new quorum");
         assertThat(problems("storage.write-buffer-bytes-max=134217728")).hasSize(1);
     }
 

@@ -27,8 +27,10 @@ class MemberRequestsTest {
                 .setRaftAddress("[::1]:9442")
                 .setNodeAddress(wildcard)
                 .build();
-        QuorumMemberRecord stored =
-                QuorumMemberRecord.newBuilder().setNode("node-1").setRaftAddress(wildcard).build();
+        QuorumMemberRecord stored = QuorumMemberRecord.newBuilder()
+                .setNode("node-1")
+                .setRaftAddress(wildcard)
+                .build();
 
         assertThatThrownBy(() -> MemberRequests.toMember(add)).hasMessageContainingAll("httpsAddress", "wildcard");
         assertThatThrownBy(() -> MemberRequests.toMember(replace)).hasMessageContainingAll("nodeAddress", "wildcard");

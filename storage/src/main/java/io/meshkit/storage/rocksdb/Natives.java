@@ -41,8 +41,10 @@ final class Natives {
                 DurableFiles.deleteTree(directory);
             }
         } catch (IOException e) {
-            throw new StorageException("cannot unpack RocksDB's native library into " + parent + ": " + e
- + ". Set the system property " + WORKDIR_PROPERTY + " to a writable directory", e);
+            throw new StorageException(
+                    "cannot unpack RocksDB's native library into " + parent + ": " + e + ". Set the system property "
+                            + WORKDIR_PROPERTY + " to a writable directory",
+                    e);
         }
     }
 

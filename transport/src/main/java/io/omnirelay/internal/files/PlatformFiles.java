@@ -110,7 +110,9 @@ public final class PlatformFiles {
     private static AclFileAttributeView aclView(Path path, LinkOption... options) throws IOException {
         AclFileAttributeView view = Files.getFileAttributeView(path, AclFileAttributeView.class, options);
         if (view == null) {
-            throw new IOException("the file system of " + path + " supports neither POSIX permissions nor ACLs, so access to it cannot be restricted; use another file system");
+            throw new IOException(
+                    "the file system of " + path
+                            + " supports neither POSIX permissions nor ACLs, so access to it cannot be restricted; use another file system");
         }
         return view;
     }

@@ -25,8 +25,10 @@ final class WellKnownSchemas {
                         "1.5s");
             case FIELD_MASK -> stringSchema("Fields in JSON notation, joined by commas.", "", "region,meta.labels");
             // Without additionalProperties and items, some generators produce types that allow no content.
-            case STRUCT -> Mapping.of("type", "object").with("additionalProperties", true).with("description", "Any JSON object.");
-            case LIST_VALUE -> Mapping.of("type", "array").with("items", new Mapping()).with("description", "Any JSON array.");
+            case STRUCT ->
+                Mapping.of("type", "object").with("additionalProperties", true).with("description", "Any JSON object.");
+            case LIST_VALUE ->
+                Mapping.of("type", "array").with("items", new Mapping()).with("description", "Any JSON array.");
             case VALUE -> Mapping.of("description", "Any JSON value.");
             case ANY -> anySchema();
             // A wrapper is represented as the scalar that it wraps.

@@ -155,7 +155,10 @@ final class RestErrors {
     }
 
     static RegistryException noResponse() {
-        return RegistryException.of(ErrorCode.INTERNAL, "the server completed the request without a response", "This may be a bug in the node. Check its log.");
+        return RegistryException.of(
+                ErrorCode.INTERNAL,
+                "the server completed the request without a response",
+                "This may be a bug in the node. Check its log.");
     }
 
     private static Problem overloaded(String message) {

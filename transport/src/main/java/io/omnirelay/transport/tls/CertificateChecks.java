@@ -121,8 +121,8 @@ public final class CertificateChecks {
             problems.add(label + " has expired at " + certificate.getNotAfter().toInstant());
         }
         if (now.isBefore(certificate.getNotBefore().toInstant())) {
-            problems.add(label + " is not valid before " + certificate.getNotBefore().toInstant()
-                    + " (if that time has passed, check this host's clock)");
+            problems.add(label + " is not valid before "
+                    + certificate.getNotBefore().toInstant() + " (if that time has passed, check this host's clock)");
         }
     }
 
@@ -172,7 +172,8 @@ public final class CertificateChecks {
         for (X509Certificate authority : trustedCas) {
             checkValidity("CA " + authority.getSubjectX500Principal().getName(), authority, now, validityProblems);
             if (authority.getBasicConstraints() < 0) {
-                problems.add(authority.getSubjectX500Principal().getName() + " is not a CA, but is listed among the trusted CAs");
+                problems.add(authority.getSubjectX500Principal().getName()
+                        + " is not a CA, but is listed among the trusted CAs");
             }
         }
         // An expired or not yet valid CA is a problem only if no valid one remains.

@@ -52,8 +52,10 @@ public final class ClientTls<T> implements Supplier<T> {
             String message = FileErrors.describe(e);
             if (!message.equals(lastLoggedProblem)) {
                 lastLoggedProblem = message;
-                LOG.warn("Failed to reload the client's TLS certificates; the previous ones stay in use: {}."
-                        + " Correct the files; they are read again for the next connection", message);
+                LOG.warn(
+                        "Failed to reload the client's TLS certificates; the previous ones stay in use: {}."
+                                + " Correct the files; they are read again for the next connection",
+                        message);
             }
         }
         return context;

@@ -86,8 +86,9 @@ final class ConsulDns implements AutoCloseable {
                     }
                 } catch (IOException | RuntimeException e) {
                     consulAddress = null;
-                    log.accept("failed to forward a DNS query to the old Consul agent, so the client gets"
-                            + " SERVFAIL: " + e.getMessage() + "; check that Consul is running and answers DNS queries");
+                    log.accept(
+                            "failed to forward a DNS query to the old Consul agent, so the client gets" + " SERVFAIL: "
+                                    + e.getMessage() + "; check that Consul is running and answers DNS queries");
                     query.getHeader().setFlag(Flags.QR);
                     query.getHeader().setRcode(Rcode.SERVFAIL);
                     return Optional.of(query.toWire());

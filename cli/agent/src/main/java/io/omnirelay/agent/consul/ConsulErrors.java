@@ -50,7 +50,9 @@ final class ConsulErrors {
     }
 
     static ApiException wrongToken() {
-        return new ApiException(403, "Permission denied. Send the token from the agent's --consul-token-file in the header X-Consul-Token.");
+        return new ApiException(
+                403,
+                "Permission denied. Send the token from the agent's --consul-token-file in the header X-Consul-Token.");
     }
 
     static ApiException hostNameNotAllowed() {
@@ -80,11 +82,13 @@ final class ConsulErrors {
     }
 
     static ApiException otherDatacenter(String ownDatacenter) {
-        return ApiException.unsupported("This agent serves only the datacenter " + ownDatacenter + ". Omit the parameter dc, or call an agent in the other datacenter.");
+        return ApiException.unsupported("This agent serves only the datacenter " + ownDatacenter
+                + ". Omit the parameter dc, or call an agent in the other datacenter.");
     }
 
     static ApiException namespacesUnsupported() {
-        return ApiException.unsupported("Consul's namespaces and partitions are not supported. Omit them from the request.");
+        return ApiException.unsupported(
+                "Consul's namespaces and partitions are not supported. Omit them from the request.");
     }
 
     static ApiException invalidIndex() {
@@ -180,7 +184,10 @@ final class ConsulErrors {
     }
 
     static RegistryException peerWatchTimedOut() {
-        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "timed out while loading the list of peers", "To check the quorum, run: omnirelay quorum status");
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "timed out while loading the list of peers",
+                "To check the quorum, run: omnirelay quorum status");
     }
 
     // Services
@@ -222,7 +229,8 @@ final class ConsulErrors {
     }
 
     static ApiException invalidMetaKey() {
-        return ApiException.invalid("A key in Meta must be 1 to 128 letters, digits, hyphens or underscores. Dots are not allowed.");
+        return ApiException.invalid(
+                "A key in Meta must be 1 to 128 letters, digits, hyphens or underscores. Dots are not allowed.");
     }
 
     static ApiException metaValueTooLong(String key, int limit) {
@@ -262,7 +270,10 @@ final class ConsulErrors {
     }
 
     static ApiException saveFailed(IOException cause) {
-        return new ApiException(500, "The agent cannot save the registration: " + FileErrors.describe(cause) + ". Check that its --consul-data directory is writable and has free space.");
+        return new ApiException(
+                500,
+                "The agent cannot save the registration: " + FileErrors.describe(cause)
+                        + ". Check that its --consul-data directory is writable and has free space.");
     }
 
     // Checks

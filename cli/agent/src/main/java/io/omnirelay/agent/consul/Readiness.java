@@ -246,14 +246,16 @@ final class Readiness {
                 withoutGenerated(settings.nodeMeta()),
                 withoutGenerated(self.textMap("Meta")));
         if (details.isSet("Watches")) {
-            problems.add("Consul has watches, which bypass this agent. Run each with 'consul watch' against this agent, which supports only watches of services, nodes and checks, and remove them from"
-                    + " Consul's settings.");
+            problems.add(
+                    "Consul has watches, which bypass this agent. Run each with 'consul watch' against this agent, which supports only watches of services, nodes and checks, and remove them from"
+                            + " Consul's settings.");
         }
         if (details.isSet("HTTPSAddrs")
                 || details.texts("HTTPAddrs").stream().anyMatch(address -> address.startsWith("unix:"))) {
-            problems.add("Consul listens on " + (details.isSet("HTTPSAddrs") ? "HTTPS" : "a Unix socket")
-                    + ". Clients that connect there bypass this agent."
-                    + " Point them at this agent, which serves only plain HTTP over TCP, and remove that listener from Consul.");
+            problems.add(
+                    "Consul listens on " + (details.isSet("HTTPSAddrs") ? "HTTPS" : "a Unix socket")
+                            + ". Clients that connect there bypass this agent."
+                            + " Point them at this agent, which serves only plain HTTP over TCP, and remove that listener from Consul.");
         }
         ConsulSettings.Dns dns = settings.dns();
         if (!details.isSet("DNSAddrs")) {

@@ -339,7 +339,8 @@ final class Registrations implements AutoCloseable {
         try {
             var unused = change.get();
         } catch (ApiException e) {
-            log.accept(registration.id() + ": failed to update this registration from the results of its checks: " + e.getMessage());
+            log.accept(registration.id() + ": failed to update this registration from the results of its checks: "
+                    + e.getMessage());
         }
     }
 

@@ -269,7 +269,8 @@ public final class ProcessTree implements AutoCloseable {
         if (!kill()) {
             synchronized (TRACKER) {
                 List<Integer> pids = members.current().stream().map(Entry::pid).toList();
-                log.accept("cannot kill the command's processes " + pids + "; waiting until they exit. Check whether they run as another user or are blocked on I/O");
+                log.accept("cannot kill the command's processes " + pids
+                        + "; waiting until they exit. Check whether they run as another user or are blocked on I/O");
             }
             while (isRunning()) {
                 signalAll("KILL");

@@ -30,7 +30,8 @@ record CheckTrust(String file, boolean skipsVerification, String serverName) {
     static CheckTrust of(ProbeParams params) {
         String file = params.text("ca", "");
         if (!file.isEmpty() && !Files.isReadable(Path.of(file))) {
-            throw new IllegalArgumentException("params.ca: cannot read " + file + "; check the path and the file's permissions");
+            throw new IllegalArgumentException(
+                    "params.ca: cannot read " + file + "; check the path and the file's permissions");
         }
         return new CheckTrust(file, params.text("skipVerify", "false").equals("true"), params.text("serverName", ""));
     }

@@ -38,7 +38,8 @@ public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks)
      */
     public static LocalService of(Peer peer, Duration leaseTtl, List<ProbeSpec> checks, ProbeSpec timing) {
         if (peer.getRole().isEmpty()) {
-            throw new IllegalArgumentException("the service has no role; set role to the name by which clients discover it");
+            throw new IllegalArgumentException(
+                    "the service has no role; set role to the name by which clients discover it");
         }
         if (peer.getId().isEmpty() && peer.getEndpointsCount() == 0) {
             throw new IllegalArgumentException("the service needs an endpoint or an id");

@@ -196,7 +196,7 @@ final class PeerPresence {
         @Override
         public void replaced(Peer replacement) {
             report("another process has registered with this id; waiting until it deregisters."
-                        + " If both should run, give each its own id");
+                    + " If both should run, give each its own id");
         }
 
         @Override

@@ -57,7 +57,8 @@ final class ServicesFile {
             String path = "services[" + i + "]";
             parseService(item, path).ifPresent(service -> {
                 if (services.put(service.id(), service) != null) {
-                    errors.add(item, path, "another service also has the id " + service.id() + "; give each a unique id");
+                    errors.add(
+                            item, path, "another service also has the id " + service.id() + "; give each a unique id");
                 }
             });
         }

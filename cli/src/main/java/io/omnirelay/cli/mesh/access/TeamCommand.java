@@ -248,7 +248,14 @@ public final class TeamCommand implements Callable<Integer> {
         }
         SecretFiles.write(token, secret + "\n");
         ClientContext teamContext = new ClientContext(
-                principal, adminContext.clusterId(), adminContext.endpoints(), ca, null, null, token, adminContext.transport());
+                principal,
+                adminContext.clusterId(),
+                adminContext.endpoints(),
+                ca,
+                null,
+                null,
+                token,
+                adminContext.transport());
         SecretFiles.write(target.resolve("client.yaml"), teamContext.toYaml(target));
     }
 

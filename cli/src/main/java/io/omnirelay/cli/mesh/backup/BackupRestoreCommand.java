@@ -185,8 +185,9 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         boolean skipsGrants = hasRecoveryLevel ? accessSkipped : isExistingRegistry && !restoreAccess;
         if (!hasRecoveryLevel) {
             streams.err()
-                    .println("warning: the quorum is below feature level 3, so a restore may reuse fencing tokens and epochs."
-                            + " To prevent that, first run: omnirelay quorum upgrade finalize");
+                    .println(
+                            "warning: the quorum is below feature level 3, so a restore may reuse fencing tokens and epochs."
+                                    + " To prevent that, first run: omnirelay quorum upgrade finalize");
         }
         String pointDescription = "as of revision " + point.revision() + ", " + Names.format(point.time());
         if (dryRun) {

@@ -18,7 +18,8 @@ final class ConfigErrors {
                 ErrorCode.NOT_FOUND,
                 "config " + config.getName() + " has no key " + key
                         + (dependsOnProfile ? ", except for a Spring profile or a cloud platform" : ""),
-                (dependsOnProfile ? "The option --key ignores sections for a profile or a platform. " : "") + "See its keys with: omnirelay mesh config get " + config.getName());
+                (dependsOnProfile ? "The option --key ignores sections for a profile or a platform. " : "")
+                        + "See its keys with: omnirelay mesh config get " + config.getName());
     }
 
     static RegistryException invalidPatchSource() {
@@ -58,7 +59,10 @@ final class ConfigErrors {
     }
 
     static RegistryException editorFailed(String failure) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, "the editor " + failure, "Nothing was changed. To use another editor, set VISUAL.");
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the editor " + failure,
+                "Nothing was changed. To use another editor, set VISUAL.");
     }
 
     static RegistryException changedWhileEditing(

@@ -75,7 +75,11 @@ public final class ServicesCommand {
 
     @Command(
             description = "Shows the peers of a service in the order in which they are called.",
-            footer = {"", "Peers that get no calls are listed too, with the reason under PRIORITY (leftOut in JSON).", "-o name omits them."})
+            footer = {
+                "",
+                "Peers that get no calls are listed too, with the reason under PRIORITY (leftOut in JSON).",
+                "-o name omits them."
+            })
     int resolve(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin ClientLocality locality) {
         return mesh.view(
                 DiscoveryServiceGrpc.getResolveServiceMethod(),

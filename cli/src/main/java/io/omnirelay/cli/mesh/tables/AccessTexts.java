@@ -109,7 +109,10 @@ public final class AccessTexts {
                     .toList();
             if (verbs.isEmpty()) {
                 // An empty RPC list would allow every RPC of the scope, which a trailing colon surely does not intend.
-                throw OptionValues.invalid("--permission", text, "RPC names after the colon, or only the scope, for example mesh.operate:DrainPeer or mesh.read");
+                throw OptionValues.invalid(
+                        "--permission",
+                        text,
+                        "RPC names after the colon, or only the scope, for example mesh.operate:DrainPeer or mesh.read");
             }
             permission.addAllVerbs(verbs);
         }

@@ -80,7 +80,8 @@ public final class ServiceTexts {
     public static void printEndpoints(ResolveServiceResponse response, Streams streams) {
         // A name alone cannot show that its peer must not be called.
         List<ServiceEndpoint> endpoints = response.getEndpointsList().stream()
-                .filter(endpoint -> streams.rows() != Streams.Rows.NAMES || endpoint.getLeftOut().isEmpty())
+                .filter(endpoint -> streams.rows() != Streams.Rows.NAMES
+                        || endpoint.getLeftOut().isEmpty())
                 .toList();
         ENDPOINTS.print(endpoints, streams);
         printDetails(response.getService().getName(), messages(response.getFindingsList()), streams);

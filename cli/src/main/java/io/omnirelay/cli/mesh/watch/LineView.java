@@ -35,7 +35,9 @@ public final class LineView extends AbstractWatchView {
     public void onResync(ResyncReason reason, String detail) {
         super.onResync(reason, detail);
         Mapping message = Mapping.of("resync", Mapping.of("reason", reason));
-        String text = format == Format.JSON ? UnicodeLineBreaks.escape(JsonWriter.compact(message)) + "\n" : "---\n" + YamlWriter.print(message);
+        String text = format == Format.JSON
+                ? UnicodeLineBreaks.escape(JsonWriter.compact(message)) + "\n"
+                : "---\n" + YamlWriter.print(message);
         streams().out().print(text);
     }
 }

@@ -118,7 +118,8 @@ public record RecordScan(Session session, @Nullable String node) {
                             "To check the quorum, run: omnirelay quorum status");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted while reading the records", "Repeat the command.", e);
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED, "interrupted while reading the records", "Repeat the command.", e);
         }
     }
 }

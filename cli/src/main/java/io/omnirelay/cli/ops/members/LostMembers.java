@@ -43,8 +43,9 @@ public record LostMembers(List<String> nodes, boolean isMajorityLost) {
     public CommandHint hint() {
         return isMajorityLost
                 ? new CommandHint(REBUILD_HINT, RECOVER_COMMAND)
-                : CommandHint.withoutCommand("A member that has lost its data rejoins automatically while a majority of the members"
-                        + " is serving. Check its log for progress.");
+                : CommandHint.withoutCommand(
+                        "A member that has lost its data rejoins automatically while a majority of the members"
+                                + " is serving. Check its log for progress.");
     }
 
     /** Returns a warning if the quorum has to be rebuilt. */

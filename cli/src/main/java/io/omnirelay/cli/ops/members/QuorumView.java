@@ -47,7 +47,8 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
             @Nullable ErrorDetail error,
             @Nullable ClockOffset clock,
             @Nullable CommandHint localHint) {
-        public NodeStatus(String node,
+        public NodeStatus(
+                String node,
                 boolean isConfigured,
                 @Nullable GetQuorumStatusResponse status,
                 @Nullable ErrorDetail error) {

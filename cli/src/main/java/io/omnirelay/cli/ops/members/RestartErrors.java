@@ -38,7 +38,11 @@ public final class RestartErrors {
     }
 
     static RegistryException interrupted(InterruptedException cause) {
-        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "the rolling restart was interrupted", "To check the members, run: omnirelay quorum status", cause);
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "the rolling restart was interrupted",
+                "To check the members, run: omnirelay quorum status",
+                cause);
     }
 
     static RegistryException notServingAfterRestart(String node, String reason) {

@@ -97,22 +97,34 @@ public final class Regions {
             if (!region.getReachable()) {
                 warnings.add(CommandHint.ofServerText(name + " does not answer: " + region.getProblem()));
             } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
-                warnings.add(new CommandHint(name + " is invalidated: it stopped replicating because it has "
-                        + formatChangeCount(state.getLostRecords())
-                        + " that the primary lacks. To move such changes to a file and follow the primary, run", "omnirelay mesh replication rejoin " + name));
+                warnings.add(new CommandHint(
+                        name + " is invalidated: it stopped replicating because it has "
+                                + formatChangeCount(state.getLostRecords())
+                                + " that the primary lacks. To move such changes to a file and follow the primary, run",
+                        "omnirelay mesh replication rejoin " + name));
             } else if (!state.getTrouble().isEmpty()) {
-                warnings.add(CommandHint.ofServerText((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble()));
+                warnings.add(CommandHint.ofServerText(
+                        (state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble()));
             } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
-                warnings.add(CommandHint.withoutCommand(name + " is still copying the records, and cannot take over yet"));
+                warnings.add(
+                        CommandHint.withoutCommand(name + " is still copying the records, and cannot take over yet"));
             } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {
-                warnings.add(CommandHint.withoutCommand(name + " is not following the primary, and receives no changes. Add it again with omnirelay mesh replication add, or remove it with omnirelay mesh replication remove"));
+                warnings.add(
+                        CommandHint.withoutCommand(
+                                name
+                                        + " is not following the primary, and receives no changes. Add it again with omnirelay mesh replication add, or remove it with omnirelay mesh replication remove"));
             }
         }
         if (statusOf(status, status.getOwn().getRegion()).getRegion().isEmpty()) {
-            warnings.add(new CommandHint(status.getOwn().getRegion() + " was removed from replication, and is read-only. To use it as an independent quorum, run", "omnirelay mesh replication leave"));
+            warnings.add(new CommandHint(
+                    status.getOwn().getRegion()
+                            + " was removed from replication, and is read-only. To use it as an independent quorum, run",
+                    "omnirelay mesh replication leave"));
         }
         if (status.getOwn().getReplication().getFenced()) {
-            warnings.add(new CommandHint("writes are fenced (blocked by an operator). To allow them again, run", "omnirelay mesh replication unfence"));
+            warnings.add(new CommandHint(
+                    "writes are fenced (blocked by an operator). To allow them again, run",
+                    "omnirelay mesh replication unfence"));
         }
         // Drift is a cluster record that contradicts its region's role.
         status.getDriftList().forEach(drift -> warnings.add(CommandHint.withoutCommand(drift)));
@@ -130,9 +142,11 @@ public final class Regions {
                 || region.getHighestIssued() <= primary.getIssuesAbove()) {
             return Optional.empty();
         }
-        return Optional.of(new CommandHint(name + " may have issued higher fencing tokens than " + primary.getRegion()
-                + ", which needs feature level " + FENCING_FLOOR_LEVEL
-                + " to keep its tokens above those. Upgrade all regions, and then run this in each region, the primary last", "omnirelay quorum upgrade finalize"));
+        return Optional.of(new CommandHint(
+                name + " may have issued higher fencing tokens than " + primary.getRegion()
+                        + ", which needs feature level " + FENCING_FLOOR_LEVEL
+                        + " to keep its tokens above those. Upgrade all regions, and then run this in each region, the primary last",
+                "omnirelay quorum upgrade finalize"));
     }
 
     public static String formatChangeCount(long count) {

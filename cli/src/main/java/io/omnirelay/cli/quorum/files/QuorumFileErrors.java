@@ -125,8 +125,8 @@ final class QuorumFileErrors {
     static RegistryException portsInUse(List<String> ports) {
         return new RegistryException(ErrorDetail.newBuilder()
                 .setCode(Ports.IN_USE)
-                .setMessage("port " + String.join(", port ", ports) 
-                        + (ports.size() == 1 ? " is" : " are") + " in use by another program")
+                .setMessage("port " + String.join(", port ", ports) + (ports.size() == 1 ? " is" : " are")
+                        + " in use by another program")
                 .setHint("Stop that program, or create a quorum on other ports:"
                         + " omnirelay quorum up --base-port N --data DIR")
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)

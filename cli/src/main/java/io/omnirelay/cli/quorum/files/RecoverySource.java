@@ -40,7 +40,13 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
      * @param scratch a directory for the converted backup
      */
     public static RecoverySource open(
-            Path sourcePath, @Nullable String history, Layout layout, String clusterId, Path scratch, InputStream standardInput, Consumer<String> notes)
+            Path sourcePath,
+            @Nullable String history,
+            Layout layout,
+            String clusterId,
+            Path scratch,
+            InputStream standardInput,
+            Consumer<String> notes)
             throws IOException {
         Path survivor = Stream.of(sourcePath, sourcePath.resolve("data"))
                 .filter(directory -> Files.exists(directory.resolve("identity")))
@@ -58,9 +64,7 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
             throw QuorumFileErrors.invalidRecoverySource(sourcePath, layout);
         }
         try (BackupFolder folder = BackupFolder.open(sourcePath, standardInput)) {
-            RestorePoint point = new RestorePointSelector(
-                            folder, history, clusterId, notes)
-                    .newest();
+            RestorePoint point = new RestorePointSelector(folder, history, clusterId, notes).newest();
             if (!point.clusterId().equals(clusterId)) {
                 throw QuorumFileErrors.backupOfAnotherCluster(point, layout, clusterId);
             }

@@ -23,7 +23,10 @@ final class NodeProcessErrors {
 
     static RegistryException startInterrupted(InterruptedException cause) {
         return RegistryException.of(
-                ErrorCode.DEADLINE_EXCEEDED, "interrupted while waiting for the nodes to start", "To check them, run: omnirelay quorum status", cause);
+                ErrorCode.DEADLINE_EXCEEDED,
+                "interrupted while waiting for the nodes to start",
+                "To check them, run: omnirelay quorum status",
+                cause);
     }
 
     static RegistryException recoveryFailed(int exitCode, List<String> output) {

@@ -20,11 +20,14 @@ import java.util.List;
  * @param upCommandLine the command line that starts the nodes of this directory
  */
 public record UnresponsiveNodes(Layout layout, String upCommandLine) {
-    private static final CommandHint REMOTE_NODE_HINT = CommandHint.withoutCommand("Start the node on its own host or from its own directory, with its service manager or with"
+    private static final CommandHint REMOTE_NODE_HINT = CommandHint.withoutCommand(
+            "Start the node on its own host or from its own directory, with its service manager or with"
                     + " omnirelay server run --config FILE");
-    private static final CommandHint SILENT_NODE_HINT = CommandHint.withoutCommand("Check the node's host and the network. If its process is running, it may be starting or frozen.");
-    private static final CommandHint STILL_STARTING_HINT = CommandHint.withoutCommand("A node that is running but does not answer may be starting."
-            + " If it has lost its data, it must first copy the data from the other members.");
+    private static final CommandHint SILENT_NODE_HINT = CommandHint.withoutCommand(
+            "Check the node's host and the network. If its process is running, it may be starting or frozen.");
+    private static final CommandHint STILL_STARTING_HINT =
+            CommandHint.withoutCommand("A node that is running but does not answer may be starting."
+                    + " If it has lost its data, it must first copy the data from the other members.");
 
     public QuorumView explain(QuorumView view) {
         LostMembers lost = LostMembers.of(view);
@@ -55,7 +58,8 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
             return nodeStatus.asRunning(error, "; it is running, but has lost its data", lost.hint());
         }
         if (isCorrupted && (!process.hasRunLocally() || process.find().isPresent())) {
-            return nodeStatus.asRunning(error, "; it is running, but its data is corrupted", CommandHint.withoutCommand(""));
+            return nodeStatus.asRunning(
+                    error, "; it is running, but its data is corrupted", CommandHint.withoutCommand(""));
         }
         if (!process.hasRunLocally()) {
             return hasLostFiles(nodeStatus.node())

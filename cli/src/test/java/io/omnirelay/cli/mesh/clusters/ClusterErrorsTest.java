@@ -13,7 +13,8 @@ class ClusterErrorsTest {
 
     @Test
     void preflightFailed_severalChecks_labelsEveryFindingAndHint() {
-        ErrorDetail error = ClusterErrors.preflightFailed("us", List.of(LAG, TICKET)).detail();
+        ErrorDetail error =
+                ClusterErrors.preflightFailed("us", List.of(LAG, TICKET)).detail();
 
         assertThat(error.getMessage().lines())
                 .containsExactly("us cannot be promoted:", "  lag: us is behind", "  ticket: none was given");
@@ -30,6 +31,10 @@ class ClusterErrorsTest {
     }
 
     private static PreflightCheck failed(String name, String found, String hint) {
-        return PreflightCheck.newBuilder().setName(name).setFound(found).setHint(hint).build();
+        return PreflightCheck.newBuilder()
+                .setName(name)
+                .setFound(found)
+                .setHint(hint)
+                .build();
     }
 }

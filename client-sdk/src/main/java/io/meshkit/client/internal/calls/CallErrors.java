@@ -140,7 +140,7 @@ public final class CallErrors {
             case CANCELLED ->
                 status.getCause() == null
                         ? "The call was cancelled. If it ran out of time, increase the timeout. Otherwise, check"
-                        + " whether the client, the node or a proxy was shutting down."
+                                + " whether the client, the node or a proxy was shutting down."
                         : "The cause is in the client: " + status.getCause();
             case RESOURCE_EXHAUSTED ->
                 code == ErrorCode.LIMIT_EXCEEDED
@@ -165,8 +165,8 @@ public final class CallErrors {
     static ErrorDetail outcomeUnknown(int attempts, ErrorDetail last) {
         return RegistryException.detail(
                         ErrorCode.DEADLINE_EXCEEDED,
-                        "the outcome of the request is unknown after " + attempts + (attempts == 1 ? " attempt" : " attempts") + "; last error: "
-                                + last.getMessage(),
+                        "the outcome of the request is unknown after " + attempts
+                                + (attempts == 1 ? " attempt" : " attempts") + "; last error: " + last.getMessage(),
                         last.getHint())
                 .build();
     }

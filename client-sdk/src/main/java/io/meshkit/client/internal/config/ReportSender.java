@@ -218,10 +218,10 @@ public final class ReportSender {
             capacity.degraded(RegistryException.of(
                     ErrorCode.LIMIT_EXCEEDED,
                     "the registry has reached its limit of config reports, in total or for this principal, so"
-                        + " omnirelay mesh config"
+                            + " omnirelay mesh config"
                             + " status omits this instance; config updates still arrive",
                     "Close the live configs and reporters that are no longer used, and give each application its"
-                        + " own principal."));
+                            + " own principal."));
         } else {
             capacity.succeeded();
         }

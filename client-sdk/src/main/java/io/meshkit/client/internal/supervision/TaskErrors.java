@@ -18,7 +18,9 @@ public final class TaskErrors {
 
     static RegistryException ttlOutOfRange(Duration ttl) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "the TTL " + DurationText.of(ttl) + " is out of range", "Use a TTL from 1 s to 1 day.");
+                ErrorCode.INVALID_REQUEST,
+                "the TTL " + DurationText.of(ttl) + " is out of range",
+                "Use a TTL from 1 s to 1 day.");
     }
 
     static RegistryException callFailed(Throwable cause) {

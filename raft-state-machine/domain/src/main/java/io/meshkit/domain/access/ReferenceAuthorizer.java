@@ -264,8 +264,9 @@ final class ReferenceAuthorizer {
         Service storedRecord = SERVICE.get(view, SERVICE.refOf(newRecord));
         ListPeersRequest peers = peerFilterOf(newRecord);
         if (storedRecord == null || !peerFilterOf(storedRecord).equals(peers)) {
-            String description =
-                    peers.getRole().isEmpty() ? "all peers (the service is not limited to one role)" : "the peers with the role " + peers.getRole();
+            String description = peers.getRole().isEmpty()
+                    ? "all peers (the service is not limited to one role)"
+                    : "the peers with the role " + peers.getRole();
             requireOnMatchingRecords("service.role", description, peers, List.of(readRule("ListPeers")));
         }
         String namespace = newRecord.getShardNamespace();

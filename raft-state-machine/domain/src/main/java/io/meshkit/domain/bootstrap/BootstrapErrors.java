@@ -131,7 +131,8 @@ final class BootstrapErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 "lifetime",
-                "the requested certificate lifetime is " + Quantities.formatMs(requestedMs) + ", but " + tokenLimitPhrase + " at most " + Quantities.formatMs(tokenMaxMs),
+                "the requested certificate lifetime is " + Quantities.formatMs(requestedMs) + ", but "
+                        + tokenLimitPhrase + " at most " + Quantities.formatMs(tokenMaxMs),
                 "Specify a shorter lifetime, or omit it.");
     }
 
@@ -266,9 +267,10 @@ final class BootstrapErrors {
     static ErrorDetail invalidInitialLifetime(long lifetimeMs) {
         return Errors.invalid(
                 "firstCertificate.expiresAt",
-                "the lifetime of an initial member's certificate is " + Quantities.formatMs(lifetimeMs) + ", which is out of range",
-                "Use a certificate that is valid for " + Quantities.formatMs(DomainLimits.CERTIFICATE_LIFETIME_MS_MIN) + " to "
-                        + Quantities.formatMs(DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX) + ".");
+                "the lifetime of an initial member's certificate is " + Quantities.formatMs(lifetimeMs)
+                        + ", which is out of range",
+                "Use a certificate that is valid for " + Quantities.formatMs(DomainLimits.CERTIFICATE_LIFETIME_MS_MIN)
+                        + " to " + Quantities.formatMs(DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX) + ".");
     }
 
     static ErrorDetail invalidHost(String field, String host) {

@@ -41,7 +41,8 @@ record CertificateLifetime(
         }
         ErrorDetail noPolicyError = limits.checkPolicyMatches();
         return noPolicyError == null && requestedLifetime != null && Times.ms(requestedLifetime) > maxMs()
-                ? limits.limitExceededError(FIELD, Quantities.formatMs(Times.ms(requestedLifetime)), Quantities.formatMs(maxMs()))
+                ? limits.limitExceededError(
+                        FIELD, Quantities.formatMs(Times.ms(requestedLifetime)), Quantities.formatMs(maxMs()))
                 : noPolicyError;
     }
 

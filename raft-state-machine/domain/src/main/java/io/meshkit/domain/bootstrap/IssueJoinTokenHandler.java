@@ -106,7 +106,8 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
     private static @Nullable ErrorDetail checkLimits(IssuingLimits limits, IssueJoinTokenRequest request) {
         long ttlMaxMs = limits.maxTokenTtlMs(DomainLimits.JOIN_TOKEN_TTL_MS_MAX);
         if (request.hasTtl() && Times.ms(request.getTtl()) > ttlMaxMs) {
-            return limits.limitExceededError("ttl", Quantities.formatMs(Times.ms(request.getTtl())), Quantities.formatMs(ttlMaxMs));
+            return limits.limitExceededError(
+                    "ttl", Quantities.formatMs(Times.ms(request.getTtl())), Quantities.formatMs(ttlMaxMs));
         }
         long lifetimeMaxMs = limits.maxCertificateLifetimeMs(DomainLimits.CERTIFICATE_LIFETIME_MS_MAX);
         if (request.hasCertificateLifetimeMax() && Times.ms(request.getCertificateLifetimeMax()) > lifetimeMaxMs) {

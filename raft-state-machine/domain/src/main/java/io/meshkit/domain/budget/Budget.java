@@ -109,14 +109,19 @@ public final class Budget implements MeteredView.Meter {
     @Override
     public void chargeDocument(byte[] row) {
         valueCount += EncodedDocuments.countValues(row);
-        enforceLimit(valueCount, VALUES_MAX, "the config documents that the mutation reads exceed", max -> max + " values");
+        enforceLimit(
+                valueCount, VALUES_MAX, "the config documents that the mutation reads exceed", max -> max + " values");
     }
 
     /** Charges the encoded size of a change to a record. */
     public void chargeChange(long bytes) {
         if (isMetered()) {
             changedBytes += bytes;
-            enforceLimit(changedBytes, CHANGED_BYTES_MAX, "the mutation's old and new records exceed", Quantities::formatBytes);
+            enforceLimit(
+                    changedBytes,
+                    CHANGED_BYTES_MAX,
+                    "the mutation's old and new records exceed",
+                    Quantities::formatBytes);
         }
     }
 

@@ -49,7 +49,9 @@ final class ClusterErrors {
     }
 
     static ErrorDetail stillActive(String id) {
-        return Errors.precondition("cluster " + id + " is ACTIVE and cannot be deleted", "Demote or drain it first, which requires another ACTIVE cluster.");
+        return Errors.precondition(
+                "cluster " + id + " is ACTIVE and cannot be deleted",
+                "Demote or drain it first, which requires another ACTIVE cluster.");
     }
 
     static ErrorDetail hasPeers(String id, int peerCount) {

@@ -18,8 +18,9 @@ final class ConfigErrors {
         return Errors.ofField(
                 ErrorCode.LIMIT_EXCEEDED,
                 field,
-                "the structured document takes " + Quantities.formatBytes(document.getSerializedSize()) + " when encoded, but at most "
-                        + Quantities.formatBytes(DomainLimits.CONFIG_ENCODED_BYTES_MAX) + " are allowed",
+                "the structured document takes " + Quantities.formatBytes(document.getSerializedSize())
+                        + " when encoded, but at most " + Quantities.formatBytes(DomainLimits.CONFIG_ENCODED_BYTES_MAX)
+                        + " are allowed",
                 "Store it as a text document, or split it into several documents.");
     }
 

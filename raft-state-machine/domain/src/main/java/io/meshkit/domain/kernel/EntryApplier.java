@@ -184,7 +184,14 @@ public final class EntryApplier {
         DedupeRow.Builder row = Dedupe.newRow(payloadHash, evaluation.storedOutcome(), evaluation.origin());
         if (budgetEnabled) {
             Dedupe.putCharged(
-                    overlay, environment.kinds(), key, row, request, evaluation.freeBytes(), environment.limits(), counters);
+                    overlay,
+                    environment.kinds(),
+                    key,
+                    row,
+                    request,
+                    evaluation.freeBytes(),
+                    environment.limits(),
+                    counters);
         } else {
             Dedupe.put(overlay, key, row, expiresAtMs());
             // Below the feature level BUDGET, older members apply every command whatever it costs, so this one must
@@ -412,7 +419,8 @@ public final class EntryApplier {
     /** Returns an error if the principal's quota has no room for the outcome of a no-op or rejected command. */
     private @Nullable ErrorDetail checkOutcomeQuota(Request<?> request) {
         return isBudgetEnabled() && Budget.isLimited(request.operation())
-                ? new OutcomeAccount(overlay, request.caller().principal(), environment.limits(), counters.timeMs).checkQuota()
+                ? new OutcomeAccount(overlay, request.caller().principal(), environment.limits(), counters.timeMs)
+                        .checkQuota()
                 : null;
     }
 

@@ -31,8 +31,10 @@ final class LeadershipErrors {
     static ErrorDetail tooLarge(Leadership election) {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "election " + election.getScope() + " would take " + Quantities.formatBytes(election.getSerializedSize())
- + " with its candidates, and the limit is " + Quantities.formatBytes(DomainLimits.LEADERSHIP_BYTES_MAX),
+                "election " + election.getScope() + " would take "
+                        + Quantities.formatBytes(election.getSerializedSize())
+                        + " with its candidates, and the limit is "
+                        + Quantities.formatBytes(DomainLimits.LEADERSHIP_BYTES_MAX),
                 "Give the candidates fewer or shorter labels.");
     }
 

@@ -47,10 +47,11 @@ public final class MemberHandlers {
             case JOINING ->
                 previousState == State.STATE_UNSPECIFIED || previousState == State.JOINING
                         ? Decision.put(requestedMember)
-                        : Decision.refuse(Errors.of(
-                                ErrorCode.ALREADY_EXISTS,
-                                requestedMember.getNode() + " was a member of the quorum before",
-                                "Node ids cannot be reused. Move the node's data directory aside, and give the node a new id."));
+                        : Decision.refuse(
+                                Errors.of(
+                                        ErrorCode.ALREADY_EXISTS,
+                                        requestedMember.getNode() + " was a member of the quorum before",
+                                        "Node ids cannot be reused. Move the node's data directory aside, and give the node a new id."));
             case STATE_UNSPECIFIED ->
                 previousState == State.JOINING
                         ? Decision.remove()

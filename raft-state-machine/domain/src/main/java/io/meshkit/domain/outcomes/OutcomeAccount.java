@@ -132,7 +132,8 @@ public final class OutcomeAccount {
                 : RegistryException.detail(
                                 ErrorCode.OVERLOADED,
                                 "the caller has sent too many rejected or no-op mutations: their responses, which are"
-                                        + " stored for retries, have reached the limit of " + Quantities.formatBytes(limits.outcomeBytesMax()),
+                                        + " stored for retries, have reached the limit of "
+                                        + Quantities.formatBytes(limits.outcomeBytesMax()),
                                 "Stop repeating mutations that change nothing or are rejected."
                                         + " Other mutations are still accepted.")
                         .setRetryDelay(Times.duration(firstExpiryMs - timeMs))

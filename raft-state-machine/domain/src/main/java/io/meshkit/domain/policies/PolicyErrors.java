@@ -18,7 +18,9 @@ final class PolicyErrors {
 
     static ErrorDetail noVerbs() {
         return Errors.invalid(
-                "actionPolicy.verbs", "the policy has no verbs", "Specify at least one RPC name, such as DrainPeer, or * for all mutations.");
+                "actionPolicy.verbs",
+                "the policy has no verbs",
+                "Specify at least one RPC name, such as DrainPeer, or * for all mutations.");
     }
 
     static ErrorDetail invalidVerb(String field, String verb) {
@@ -76,7 +78,7 @@ final class PolicyErrors {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
                 "the mutation is too large for an approval request: it has " + Quantities.formatBytes(bytes)
- + ", and the limit is " + Quantities.formatBytes(bytesMax),
+                        + ", and the limit is " + Quantities.formatBytes(bytesMax),
                 "Split it into smaller mutations.");
     }
 

@@ -35,7 +35,7 @@ final class RebalanceErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 field + ".toNodeId",
                 "cannot move shard " + requestedMove.getShardId() + " to peer " + requestedMove.getToNodeId()
- + ": the peer " + OwnerEligibility.explain(refusal),
+                        + ": the peer " + OwnerEligibility.explain(refusal),
                 "Choose another peer. To list the peers and their states, run: omnirelay mesh peers list");
     }
 

@@ -183,9 +183,10 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 ? passed("lag", finding)
                 : failed(
                         "lag",
- target.getRegion() + " is " + formatSeconds(Times.ms(target.getLag())) + " ("
- + target.getLagRecords() + " records) behind the primary, but the limit is " + formatSeconds(maxMs),
- "Wait until it has caught up. The limit is the maximum write pause, or the maximum"
+                        target.getRegion() + " is " + formatSeconds(Times.ms(target.getLag())) + " ("
+                                + target.getLagRecords() + " records) behind the primary, but the limit is "
+                                + formatSeconds(maxMs),
+                        "Wait until it has caught up. The limit is the maximum write pause, or the maximum"
                                 + " lag in the clusters' failover policies if that is lower.");
     }
 

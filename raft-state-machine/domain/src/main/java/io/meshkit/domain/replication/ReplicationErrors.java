@@ -74,7 +74,7 @@ final class ReplicationErrors {
                 "quorum " + existingRegion.getQuorumId() + " is already registered as region "
                         + existingRegion.getName(),
                 "Regions cannot share a name or a quorum. Use a new name and another quorum, or first remove region "
- + existingRegion.getName() + ".");
+                        + existingRegion.getName() + ".");
     }
 
     static ErrorDetail tooManyRegions(int max) {
@@ -86,7 +86,8 @@ final class ReplicationErrors {
 
     static ErrorDetail removalOfPrimary(String region) {
         return Errors.precondition(
-                "region " + region + " is the primary and cannot be removed", "Promote another region first. If it is the only region, run: omnirelay mesh replication leave");
+                "region " + region + " is the primary and cannot be removed",
+                "Promote another region first. If it is the only region, run: omnirelay mesh replication leave");
     }
 
     static ErrorDetail notAdded() {
@@ -105,7 +106,8 @@ final class ReplicationErrors {
     static ErrorDetail hasLeases(long count) {
         return Errors.precondition(
                 "cannot follow a primary: the joining quorum holds " + count
-                        + (count == 1 ? " lease, whose id" : " leases, whose ids") + " could conflict with those of the primary",
+                        + (count == 1 ? " lease, whose id" : " leases, whose ids")
+                        + " could conflict with those of the primary",
                 "Stop the applications that use the joining quorum, or point them at the primary."
                         + " Then wait until their leases have expired.");
     }
@@ -136,7 +138,8 @@ final class ReplicationErrors {
                 "this quorum is already region " + context.region().row().getName() + ", with "
                         + Topology.of(context.view()).primary() + " as its primary",
                 "A quorum can belong to only one group of regions, and its name and what it replicates are fixed."
-                        + " To leave the group, run against region " + context.region().row().getName() + ":"
+                        + " To leave the group, run against region "
+                        + context.region().row().getName() + ":"
                         + " omnirelay mesh replication leave");
     }
 

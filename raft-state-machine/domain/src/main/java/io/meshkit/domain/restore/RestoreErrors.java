@@ -57,7 +57,8 @@ final class RestoreErrors {
 
     static ErrorDetail registryNotEmpty(long existingRecordCount) {
         return Errors.precondition(
-                "the registry is not empty: it holds " + existingRecordCount + (existingRecordCount == 1 ? " record" : " records"),
+                "the registry is not empty: it holds " + existingRecordCount
+                        + (existingRecordCount == 1 ? " record" : " records"),
                 "Restore into a new quorum. To replace the existing records instead, repeat the restore with --replace.");
     }
 

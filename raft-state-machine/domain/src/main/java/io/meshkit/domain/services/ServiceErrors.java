@@ -14,7 +14,10 @@ final class ServiceErrors {
     // Names
 
     static ErrorDetail reservedName(String field, String name) {
-        return Errors.invalid(field, "the name " + Check.quote(name) + " is reserved by Envoy's discovery protocol (xDS)", "Choose another name.");
+        return Errors.invalid(
+                field,
+                "the name " + Check.quote(name) + " is reserved by Envoy's discovery protocol (xDS)",
+                "Choose another name.");
     }
 
     static ErrorDetail invalidSubsetName(String field, String name) {
@@ -89,7 +92,9 @@ final class ServiceErrors {
 
     static ErrorDetail tlsForHttp() {
         return Errors.invalid(
-                "service.tls", "TLS settings cannot be used with the transport http", "Use the transport https, or omit the TLS settings.");
+                "service.tls",
+                "TLS settings cannot be used with the transport http",
+                "Use the transport https, or omit the TLS settings.");
     }
 
     static ErrorDetail invalidConnectTimeout() {

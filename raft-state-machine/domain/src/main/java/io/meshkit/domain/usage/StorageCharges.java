@@ -148,7 +148,7 @@ public final class StorageCharges {
         return Errors.of(
                 ErrorCode.LIMIT_EXCEEDED,
                 "the records of " + context.principal() + " would take " + Quantities.formatBytes(total)
- + ", which exceeds its limit of " + Quantities.formatBytes(limits.recordBytesMax()),
+                        + ", which exceeds its limit of " + Quantities.formatBytes(limits.recordBytesMax()),
                 "Delete or shrink some of them, or have an administrator raise"
                         + " limits.principal-record-bytes-max.");
     }
@@ -166,9 +166,10 @@ public final class StorageCharges {
         }
         return RegistryException.detail(
                         ErrorCode.OVERLOADED,
-                        context.principal() + " has reached its write limit of " + Quantities.formatBytes(limits.journalBytesPerHour())
- + " per hour: its recent changes take " + Quantities.formatBytes(usage)
- + ", and this one needs " + Quantities.formatBytes(entryBytes),
+                        context.principal() + " has reached its write limit of "
+                                + Quantities.formatBytes(limits.journalBytesPerHour())
+                                + " per hour: its recent changes take " + Quantities.formatBytes(usage)
+                                + ", and this one needs " + Quantities.formatBytes(entryBytes),
                         "Change records less often, or have an administrator raise"
                                 + " limits.principal-journal-bytes-per-hour.")
                 .setRetryDelay(Times.duration(RETRY_SLACK_MS + journal.msToDrain(usage + entryBytes - bytesMax)))

@@ -172,7 +172,10 @@ public final class Errors {
     }
 
     static ErrorDetail invalidDuration(String field, boolean isNegative) {
-        return invalid(field, field + (isNegative ? " is negative" : " is not a valid duration"), "Specify a duration such as 5s.");
+        return invalid(
+                field,
+                field + (isNegative ? " is negative" : " is not a valid duration"),
+                "Specify a duration such as 5s.");
     }
 
     static ErrorDetail durationOutOfRange(String field, long ms, long minMs, long maxMs) {
@@ -183,7 +186,10 @@ public final class Errors {
     }
 
     static ErrorDetail missingEnumValue(String field, ProtocolMessageEnum value) {
-        return invalid(field, field + (Check.isKnown(value) ? " is missing" : " has an unknown value"), "Use one of: " + enumNames(value) + ".");
+        return invalid(
+                field,
+                field + (Check.isKnown(value) ? " is missing" : " has an unknown value"),
+                "Use one of: " + enumNames(value) + ".");
     }
 
     static ErrorDetail unknownEnumValue(String field, ProtocolMessageEnum value) {

@@ -112,7 +112,7 @@ public final class WorkerHandlers {
                             + current.getLease().getId()
                             + ". If it has stopped, retry after its lease expires in at most "
                             + Quantities.formatMs(Times.ms(current.getLease().getTtl()))
- + ". Otherwise, give each process its own peer id."));
+                            + ". Otherwise, give each process its own peer id."));
         }
         if (!PeerKind.PEER.exists(context.view(), PeerKind.PEER.ref(requestedWorker.getNodeId()))) {
             return Decision.refuse(Errors.missingReference(

@@ -16,11 +16,14 @@ final class Http3ClientErrors {
 
     static Http3ConnectException handshakeTimedOut(long timeoutMs) {
         return new Http3ConnectException(
-                Kind.TIMEOUT, "the handshake did not complete within " + DurationText.of(Duration.ofMillis(timeoutMs)), null);
+                Kind.TIMEOUT,
+                "the handshake did not complete within " + DurationText.of(Duration.ofMillis(timeoutMs)),
+                null);
     }
 
     static Http3ConnectException noAnswer(long timeoutMs) {
-        return new Http3ConnectException(Kind.NO_ANSWER, "no answer within " + DurationText.of(Duration.ofMillis(timeoutMs)), null);
+        return new Http3ConnectException(
+                Kind.NO_ANSWER, "no answer within " + DurationText.of(Duration.ofMillis(timeoutMs)), null);
     }
 
     static Http3ConnectException connectAfterShutdown() {

@@ -30,9 +30,7 @@ final class JsonErrors {
             new Token(
                     "[\\p{C}\\p{Z}&&[^ \\t\\r\\n]]",
                     "a control character or a special space is not allowed; remove it"),
-            new Token(
-                    "[-+.\\p{L}\\w]++",
-                    "a key or a string has no quotes; put it in double quotes"));
+            new Token("[-+.\\p{L}\\w]++", "a key or a string has no quotes; put it in double quotes"));
 
     private static final Pattern ANY_TOKEN = Pattern.compile(
             TOKENS.stream().map(token -> "(" + token.regex() + ")").collect(Collectors.joining("|")), Pattern.DOTALL);

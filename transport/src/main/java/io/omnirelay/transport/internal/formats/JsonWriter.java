@@ -33,7 +33,8 @@ public final class JsonWriter {
 
     /** Writes one line with a space after each colon and comma. */
     public static String singleLine(Object value) {
-        return UnicodeLineBreaks.escape(JsonText.text(json -> write(json.setPrettyPrinter(new SpacedPrinter()), value)));
+        return UnicodeLineBreaks.escape(
+                JsonText.text(json -> write(json.setPrettyPrinter(new SpacedPrinter()), value)));
     }
 
     public static String indented(Object value) {

@@ -174,7 +174,9 @@ public final class MergedDiscovery implements AutoCloseable {
             try {
                 OtherInstances polledInstances = new OtherInstances(clients.instances(serviceId), others.ipAddresses());
                 if (failing) {
-                    LOG.warn("Service {} can be read from the other discovery client again; no action is needed", serviceId);
+                    LOG.warn(
+                            "Service {} can be read from the other discovery client again; no action is needed",
+                            serviceId);
                 }
                 failing = false;
                 if (polledInstances.instances().isEmpty() || !firstPoll.isDone()) {
