@@ -209,6 +209,7 @@
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
     <maven-toolchains-plugin.version>3.2.0</maven-toolchains-plugin.version>
+    <native-maven-plugin.version>1.1.18</native-maven-plugin.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>

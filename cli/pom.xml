@@ -297,5 +297,89 @@
         </plugins>
       </build>
     </profile>
+    <!-- The native command line, in target/dist/native (docs/operations/native.md). -->
+    <profile>
+      <id>native</id>
+      <properties>
+        <native.directory>${project.build.directory}/dist/native</native.directory>
+        <native.input>${project.build.directory}/native-input.jar</native.input>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>native-input</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <!-- As in the plugin below, GraalVM is in GRAALVM_HOME, or else runs Maven. -->
+                    <property environment="env"/>
+                    <property name="env.GRAALVM_HOME" value="${java.home}"/>
+                    <available property="has.graalvm" file="${env.GRAALVM_HOME}/bin/native-image"/>
+                    <fail unless="has.graalvm" message="Set GRAALVM_HOME to a GraalVM or Mandrel 25 for Linux."/>
+                    <delete dir="${native.directory}" quiet="true"/>
+                    <exec executable="${env.GRAALVM_HOME}/bin/java" dir="${project.build.directory}" failonerror="true">
+                      <arg line="-XX:TieredStopAtLevel=1 -cp dist/lib/* io.omnirelay.cli.nativeimage.NativeInput"/>
+                      <arg file="${project.build.directory}/dist"/>
+                      <arg file="${native.input}"/>
+                    </exec>
+                    <delete>
+                      <fileset dir="${native.directory}" excludes="libnetty_*"/>
+                    </delete>
+                    <exec executable="${project.basedir}/src/main/dist/native-made-of" output="${native.directory}/made-of"
+                          failonerror="true">
+                      <arg file="${project.build.directory}/dist"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.graalvm.buildtools</groupId>
+            <artifactId>native-maven-plugin</artifactId>
+            <version>${native-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>native</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>compile-no-fork</goal>
+                </goals>
+                <configuration>
+                  <mainClass>io.omnirelay.cli.Main</mainClass>
+                  <imageName>omnirelay</imageName>
+                  <outputDirectory>${native.directory}</outputDirectory>
+                  <classpath>
+                    <jar>${native.input}</jar>
+                  </classpath>
+                  <!-- The jar contains all metadata. -->
+                  <metadataRepository>
+                    <enabled>false</enabled>
+                  </metadataRepository>
+                  <environment>
+                    <!-- The binary decodes arguments and file names with the charset of its build. -->
+                    <LC_ALL>C.UTF-8</LC_ALL>
+                  </environment>
+                  <buildArgs>
+                    <buildArg>-march=compatibility</buildArg>
+                    <buildArg>--enable-native-access=ALL-UNNAMED</buildArg>
+                    <buildArg>-J--sun-misc-unsafe-memory-access=allow</buildArg>
+                    <!-- As on the JVM, SIGQUIT prints the threads and does not end the command. -->
+                    <buildArg>--enable-monitoring=threaddump</buildArg>
+                  </buildArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

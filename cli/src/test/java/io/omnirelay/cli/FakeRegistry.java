@@ -62,7 +62,7 @@ import java.util.function.Function;
 
 /** A gRPC server with TLS that accepts every RPC of the contract: answers as stubbed, else with an empty message. */
 public final class FakeRegistry implements AutoCloseable {
-    static final List<ServiceDescriptor> SERVICES = List.of(
+    public static final List<ServiceDescriptor> SERVICES = List.of(
             PeerServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),
             ShardServiceGrpc.getServiceDescriptor(),
