@@ -44,6 +44,24 @@ jobs:
           path: "**/target/*-reports"
           retention-days: 14
 
+  native:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: buildpack-deps:bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare-debian
+      - uses: graalvm/setup-graalvm@v1
+        with:
+          distribution: graalvm-community
+          java-version: 25
+          set-java-home: false
+      - run: .ci/checks/native
+
   macos:
     runs-on: macos-15
     timeout-minutes: 60

@@ -12,8 +12,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** Runs the command in this process, with captured output and an environment of its own. */
+/** Runs the command in this process or with {@link NativeCli}, with captured output and an environment of its own. */
 public final class Cli {
     /**
      * For nodes that run briefly: only the quick compiler, which compiles later and inlines less, and no compiling ahead
@@ -54,7 +55,9 @@ public final class Cli {
     public record Result(int exitCode, String out, String err) {}
 
     public Result run(String... args) {
-        return runInto(new ByteArrayOutputStream(), args);
+        // A simulated terminal exists only in this process.
+        Optional<Result> nativeResult = terminal ? Optional.empty() : NativeCli.run(environment, input, args);
+        return nativeResult.orElseGet(() -> runInto(new ByteArrayOutputStream(), args));
     }
 
     /** Runs a command that must succeed, and returns its output. */
