@@ -16,7 +16,7 @@ jobs:
           - { architecture: amd64, runner: ubuntu-24.04 }
           - { architecture: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    timeout-minutes: 120
     # mmdebstrap mounts file systems while it makes the base of the image.
     container:
       image: buildpack-deps:bookworm
@@ -28,11 +28,17 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare-debian
+      - uses: graalvm/setup-graalvm@v1
+        with:
+          distribution: graalvm-community
+          java-version: 25
+          set-java-home: false
       - run: .ci/checks/packages tools
       - run: .ci/release/build
         env:
           RELEASE_HOME: ${{ github.server_url }}/${{ github.repository }}
           RELEASE_MAINTAINER: ${{ vars.RELEASE_MAINTAINER }}
+          RELEASE_NATIVE: true
           RELEASE_TAG: ${{ github.ref_name }}
       - uses: actions/upload-artifact@v7
         with:

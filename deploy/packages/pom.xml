@@ -18,6 +18,8 @@
     <packages.formats>tar,deb,image,slim-image,cli-tar,cli-zip</packages.formats>
     <!-- false: without AOT caches, which are the only bytes that differ from build to build. -->
     <packages.aot>true</packages.aot>
+    <!-- true: with the native command line that the profile native has built. -->
+    <packages.native>false</packages.native>
     <!-- The jmods of a JDK for the other processor, to make its packages instead of this machine's. -->
     <packages.jmods/>
     <!-- The publisher of a .deb sets the contact address. -->
@@ -72,6 +74,7 @@
                 <PACKAGES_TIME>${project.build.outputTimestamp}</PACKAGES_TIME>
                 <PACKAGES_FORMATS>${packages.formats}</PACKAGES_FORMATS>
                 <PACKAGES_AOT>${packages.aot}</PACKAGES_AOT>
+                <PACKAGES_NATIVE>${packages.native}</PACKAGES_NATIVE>
                 <PACKAGES_JMODS>${packages.jmods}</PACKAGES_JMODS>
                 <PACKAGES_MAINTAINER>${packages.maintainer}</PACKAGES_MAINTAINER>
                 <PACKAGES_OUT>${packages.out}</PACKAGES_OUT>

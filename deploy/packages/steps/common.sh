@@ -38,6 +38,14 @@ write_class_path() {
     "$JAVA_HOME/bin/jar" --create --file "$1/lib/class-path.jar" --manifest "$work/manifest" --date "$PACKAGES_TIME"
 }
 
+# Adds the native command line to the tree $1, if it is wanted. The jars were repacked, so they need a new fingerprint.
+add_native() {
+    [ "$PACKAGES_NATIVE" = true ] || return 0
+    cp -R cli/target/dist/native "$1"
+    cli/src/main/dist/native-made-of "$1" >"$1/native/made-of"
+    echo "GraalVM's runtime, in native/omnirelay: GPL-2.0-only WITH Classpath-exception-2.0" >>"$1/licenses/README"
+}
+
 # Adds the AOT caches to the settled tree $1.
 train() {
     env -i PATH="$PATH" HOME="$work" "$1/bin/omnirelay" quorum train
