@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Runs the tests' commands in the native binary, for .ci/checks/native. The real launcher decides which ones, but gets a
@@ -34,7 +35,7 @@ final class NativeCli {
 
     /** Returns empty if the command has not run, because it is left to the JVM. */
     static Optional<Cli.Result> run(Map<String, String> environment, byte[] input, String... args) {
-        if (WORK == null || String.join("", args).contains("\0")) {
+        if (WORK == null || !Stream.of(args).allMatch(NativeCli::canBePassed)) {
             return Optional.empty();
         }
         ProcessBuilder builder = launcher(environment);
@@ -49,6 +50,11 @@ final class NativeCli {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Linux limits an argument to 128 KiB. */
+    private static boolean canBePassed(String argument) {
+        return !argument.contains("\0") && argument.getBytes(StandardCharsets.UTF_8).length < 128 * 1024;
     }
 
     static Cli.Result run(ProcessBuilder builder, byte[] input) throws IOException {
