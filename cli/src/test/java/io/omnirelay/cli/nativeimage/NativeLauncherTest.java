@@ -59,6 +59,7 @@ class NativeLauncherTest {
                 "omnirelay mesh peers cordon a --reason -Dx=y",
                 "omnirelay mesh peers cordon a --reason -Xmx1g",
                 "omnirelay version <&-",
+                "ulimit -v 8000000; omnirelay version",
                 "OMNIRELAY_NATIVE=off omnirelay version",
                 "OMNIRELAY_DEBUG=1 omnirelay version",
                 "OMNIRELAY_JAVA_OPTS=-Xmx1g omnirelay version"
@@ -81,6 +82,14 @@ class NativeLauncherTest {
         shell("sed " + damage + " /bin/true >\"$DIST/native/omnirelay\"");
 
         assertThat(shell("omnirelay version")).isEqualTo("jvm");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LANG=C", "LANG=xx_XX.UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8"})
+    void jvm_getsUtf8LikeTheBinary(String locale) throws IOException {
+        write("runtime/bin/java", "#!/bin/sh\nlocale charmap\n");
+
+        assertThat(shell(locale + " OMNIRELAY_NATIVE=off omnirelay version")).isEqualTo("UTF-8");
     }
 
     @Test
