@@ -96,7 +96,9 @@ class NativeComparison extends CommandFixture {
         Process process = command.start();
         try {
             CompletableFuture.anyOf(called, process.onExit()).get();
-            new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + process.pid()).start().waitFor();
+            new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + process.pid())
+                    .start()
+                    .waitFor();
             return process.waitFor();
         } finally {
             exited.complete(null);

@@ -92,7 +92,8 @@ final class DirectoryErrors {
 
     static StartupException sourceOfAnotherCluster(Path directory, Identity identity, UUID clusterId) {
         return new StartupException(
-                directory + " belongs to cluster " + identity.clusterId() + ", not to " + clusterId,
+                directory + " belongs to quorum " + identity.clusterId() + ", but --data belongs to quorum "
+                        + clusterId,
                 "--from and --data must refer to the same quorum. Correct one of them.");
     }
 

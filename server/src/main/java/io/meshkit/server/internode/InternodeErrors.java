@@ -25,6 +25,13 @@ final class InternodeErrors {
                 "Retry in a moment.");
     }
 
+    static ErrorDetail memberDisconnected(NodeId member, ErrorDetail failure, Throwable cause) {
+        return failure.toBuilder()
+                .setMessage("the connection to member " + member + " failed: " + cause)
+                .setHint(Waits.RETRY_HINT)
+                .build();
+    }
+
     static ErrorDetail memberTimedOut(NodeId member, ErrorDetail timeout) {
         return timeout.toBuilder()
                 .setMessage("member " + member + " did not answer in time")

@@ -15,6 +15,7 @@ import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.Errors;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,10 @@ final class UnaryCalls {
     /** Converts the failure, replacing gRPC's timeout message, which names an internal address and has no hint. */
     private static ErrorDetail toErrorDetail(NodeId member, Throwable failure) {
         RegistryException error = Errors.of(failure);
+        if (error.getCause() instanceof IOException cause
+                && error.detail().getHint().isEmpty()) {
+            return InternodeErrors.memberDisconnected(member, error.detail(), cause);
+        }
         if (error.code() != ErrorCode.DEADLINE_EXCEEDED
                 || !error.detail().getHint().isEmpty()) {
             return error.detail();

@@ -86,9 +86,9 @@ final class ClusterErrors {
     static RegistryException severalRegionsWithLostChanges(List<String> regions) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "the regions " + String.join(" and ", regions) + " may hold lost changes (writes that a forced"
-                        + " failover did not carry over)",
-                "Specify one of them: omnirelay mesh replication lost REGION");
+                "REGION is required, because several regions are unreachable or invalidated: "
+                        + String.join(" and ", regions),
+                "Check each for lost writes with: omnirelay mesh replication lost REGION");
     }
 
     static RegistryException lostChangesIncomplete(RegionState region, long savedCount) {

@@ -78,8 +78,9 @@ final class ConfigErrors {
     static RegistryException editNotSaved(
             RegistryException error, ConfigDocument original, Path draft, String putCommand) {
         return new RegistryException(error.detail().toBuilder()
-                .setHint(error.detail().getHint() + "\nYour edit is kept in " + draft + ". Save it with: " + putCommand
-                        + " --if-match " + original.getMeta().getModRevision())
+                .setHint(error.detail().getHint() + "\nYour edit is kept in " + draft
+                        + ". Resolve the error, then run this with the same options: " + putCommand + " --if-match "
+                        + original.getMeta().getModRevision())
                 .build());
     }
 

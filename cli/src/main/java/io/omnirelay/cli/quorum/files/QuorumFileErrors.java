@@ -92,9 +92,9 @@ final class QuorumFileErrors {
     static RegistryException backupOfAnotherCluster(RestorePoint point, Layout layout, String clusterId) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the backup is from another quorum: it belongs to cluster " + point.clusterId()
+                "the backup is from another quorum: it belongs to quorum " + point.clusterId()
                         + ", but " + layout.directory()
-                        + " belongs to cluster " + clusterId,
+                        + " belongs to quorum " + clusterId,
                 "Set --data to the directory of the quorum that was backed up."
                         + " To load the backup into a different quorum, use: omnirelay mesh backup restore");
     }

@@ -217,11 +217,10 @@ public final class ReportSender {
         if (response.getDropped() > 0) {
             capacity.degraded(RegistryException.of(
                     ErrorCode.LIMIT_EXCEEDED,
-                    "the registry has reached its limit of config reports, in total or for this principal, so"
-                            + " omnirelay mesh config"
-                            + " status omits this instance; config updates still arrive",
-                    "Close the live configs and reporters that are no longer used, and give each application its"
-                            + " own principal."));
+                    "config updates still arrive, but 'omnirelay mesh config status' omits this instance: the registry"
+                            + " has reached its limit of tracked config versions, in total or for this principal",
+                    "Close each LiveConfig and ConfigReporter that is no longer used. If applications share this"
+                            + " principal, give each its own."));
         } else {
             capacity.succeeded();
         }
