@@ -132,6 +132,7 @@ class ArchitectureTest {
                                     "io.omnirelay.cli.input",
                                     "io.omnirelay.cli.output",
                                     "io.omnirelay.cli.platform",
+                                    "io.omnirelay.internal.files",
                                     "io.omnirelay.transport..",
                                     "io.omnirelay.pki"))),
             new Layer(
