@@ -246,7 +246,8 @@ class LogFilesTest {
         assertThatThrownBy(() -> repair(applied))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContainingAll(message)
-                .satisfies(e -> assertThat(((StartupException) e).hint()).contains("Restore"));
+                .satisfies(
+                        e -> assertThat(((StartupException) e).hint()).contains("majority is serving", "recovery.md"));
         assertThat(contents()).containsExactlyInAnyOrderEntriesOf(before);
     }
 
