@@ -17,6 +17,7 @@ import io.omnirelay.transport.http3.Http3Options;
 import io.omnirelay.transport.internal.ReflectionServices;
 import io.omnirelay.transport.rest.RestDispatcher;
 import io.omnirelay.transport.session.SessionService;
+import io.omnirelay.transport.internal.ports.HttpsPort;
 import io.omnirelay.transport.tls.ListenerTls;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -360,9 +361,9 @@ public final class OmniRelayServer implements AutoCloseable {
             Http3Listener quic = null;
             boolean started = false;
             try {
-                https = HttpsListener.start(
-                        loops, host, httpsPort, listenerTls.https(), limits, events, streams, altSvc);
-                quic = startHttp3(loops, https.port(), listenerTls, streams);
+                HttpsPort listeners = bindHttps(loops, listenerTls, streams, altSvc);
+                https = listeners.tcp();
+                quic = listeners.udp();
                 if (quic != null) {
                     // Announce HTTP/3 to TCP clients in the Alt-Svc response header.
                     altSvc.advertise(https.port());
@@ -397,26 +398,19 @@ public final class OmniRelayServer implements AutoCloseable {
             }
         }
 
-        /** Starts the HTTP/3 listener, or logs why it cannot and returns null. */
-        private @Nullable Http3Listener startHttp3(
-                EventLoops loops, int port, ListenerTls listenerTls, RequestStreams streams) {
+        private HttpsPort bindHttps(EventLoops loops, ListenerTls listenerTls, RequestStreams streams, AltSvc altSvc)
+                throws BindFailedException {
+            HttpsPort.Binder<HttpsListener> tcp =
+                    port -> HttpsListener.start(loops, host, port, listenerTls.https(), limits, events, streams, altSvc);
             if (!http3.enabled()) {
-                LOG.info("HTTP/3 is switched off; HTTP/2 and HTTP/1.1 are served on {}:{}", host, port);
-                return null;
+                HttpsListener https = tcp.bind(httpsPort);
+                LOG.info("HTTP/3 is switched off; HTTP/2 and HTTP/1.1 are served on {}:{}", host, https.port());
+                return new HttpsPort(https, null);
             }
-            String reason = Http3Listener.unavailability();
-            if (reason == null) {
-                try {
-                    return Http3Listener.start(loops, host, port, listenerTls::quic, limits, http3, events, streams);
-                } catch (BindFailedException e) {
-                    reason = e.getMessage();
-                }
-            }
-            LOG.warn(
-                    "Failed to start HTTP/3; the HTTPS port serves only HTTP/2 and HTTP/1.1: {}."
-                            + " To serve HTTP/3, fix the cause and restart the server",
-                    reason);
-            return null;
+            return HttpsPort.bind(
+                    httpsPort,
+                    tcp,
+                    port -> Http3Listener.start(loops, host, port, listenerTls::quic, limits, http3, events, streams));
         }
 
         private static <T> T required(@Nullable T value, String name) {
