@@ -120,4 +120,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- In a profile, so that a build without tests does not have to build this module. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.meshkit</groupId>
+          <artifactId>meshkit-process</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

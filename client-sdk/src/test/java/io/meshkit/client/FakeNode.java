@@ -37,7 +37,7 @@ final class FakeNode implements AutoCloseable {
     private final List<Message> requests = new CopyOnWriteArrayList<>();
     private final List<String> authorizations = new CopyOnWriteArrayList<>();
     private final List<Metadata> headers = new CopyOnWriteArrayList<>();
-    private int port;
+    private final int port = TestPorts.find();
     private Server server;
 
     FakeNode(String id, TestTls tls) {
@@ -61,7 +61,6 @@ final class FakeNode implements AutoCloseable {
                     })
                     .build()
                     .start();
-            port = server.getPort();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }

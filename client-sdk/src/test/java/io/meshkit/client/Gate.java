@@ -26,7 +26,7 @@ final class Gate implements AutoCloseable {
     Gate(int target) throws IOException {
         this.target = target;
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
-        this.tcp = new ServerSocket(0, 50, loopback);
+        this.tcp = new ServerSocket(TestPorts.find(), 50, loopback);
         this.udp = new DatagramSocket(tcp.getLocalPort(), loopback);
         daemon(this::accept);
         daemon(this::forward);

@@ -387,13 +387,11 @@ class TransportTest {
             }));
         }
         for (int restart = 0; restart < 3; restart++) {
-            int before = node.cordons.size();
-            Await.every(20).until(() -> node.cordons.size() > before + 20);
+            untilMoreCalls(node, callers);
             node.stop(Duration.ofMillis(drainMs));
             node.start(true);
         }
-        int before = node.cordons.size();
-        Await.every(20).until(() -> node.cordons.size() > before + 20);
+        untilMoreCalls(node, callers);
         over.set(true);
         int calls = 0;
         for (CompletableFuture<Integer> caller : callers) {
@@ -401,5 +399,14 @@ class TransportTest {
         }
         assertThat(node.cordons.stream().distinct()).hasSize(calls);
         untilHttp3(client);
+    }
+
+    /** Throws the error of a caller that has failed, which a timeout would hide. */
+    private static void untilMoreCalls(WholeNode node, List<CompletableFuture<Integer>> callers) {
+        int before = node.cordons.size();
+        Await.every(20).until(() -> {
+            callers.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
+            return node.cordons.size() > before + 20;
+        });
     }
 }

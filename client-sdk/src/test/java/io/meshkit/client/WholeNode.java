@@ -1,5 +1,7 @@
 package io.meshkit.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -42,8 +44,8 @@ final class WholeNode implements AutoCloseable {
 
     private final TestTls tls;
     private final ExecutorService executor = Executors.newCachedThreadPool();
-    private int httpsPort;
-    private int grpcPort;
+    private final int httpsPort = TestPorts.find();
+    private final int grpcPort = TestPorts.find();
     private OmniRelayServer server;
 
     WholeNode(TestTls tls, boolean http3) throws Exception {
@@ -74,8 +76,7 @@ final class WholeNode implements AutoCloseable {
                     }
                 })
                 .start();
-        httpsPort = server.httpsPort();
-        grpcPort = server.grpcPort();
+        assertThat(server.servesHttp3()).as("the node serves HTTP/3").isEqualTo(http3);
     }
 
     private void count(Protocol protocol, int by) {
