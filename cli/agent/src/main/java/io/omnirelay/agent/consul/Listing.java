@@ -2,6 +2,7 @@ package io.omnirelay.agent.consul;
 
 import com.google.gson.JsonObject;
 import io.meshkit.api.DownReasons;
+import io.meshkit.domain.services.ClusterOrder;
 import io.meshkit.v1.DownReason;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
@@ -44,9 +45,6 @@ final class Listing {
     static final Check NODE_CHECK = new Check("serfHealth", "Serf Health Status", "", "", Instance.PASSING, "", true);
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("\\[?(.*?)]?:(\\d{1,5})");
-
-    /** The reasons for which the registry leaves out an instance that Consul lists, such as one without a port. */
-    private static final Pattern ADDRESS_REASON = Pattern.compile("address .*|.* endpoint( in .*)?");
 
     /** The heap of a parsed endpoint, without its texts. */
     private static final int ENDPOINT_BYTES = 320;
@@ -227,12 +225,8 @@ final class Listing {
     private boolean isExcludedOnlyByAddress(ServiceEndpoint endpoint) {
         boolean isInNoSubset = resolution.getService().getSubsetsCount() > 0
                 && endpoint.getSubset().isEmpty();
-        if (endpoint.getLeftOut().isEmpty() || isInNoSubset) {
-            return false;
-        }
-        // For a peer in a cluster, released servers tell a drained cluster from a bad address only in the text.
-        return endpoint.getClusterId().isEmpty()
-                || ADDRESS_REASON.matcher(endpoint.getLeftOut()).matches();
+        String reason = endpoint.getLeftOut();
+        return !reason.isEmpty() && !isInNoSubset && !ClusterOrder.isUnavailableReason(reason);
     }
 
     private Optional<ServiceSubset> subset(ServiceEndpoint endpoint) {

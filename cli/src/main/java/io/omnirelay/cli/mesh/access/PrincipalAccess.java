@@ -34,6 +34,9 @@ import java.util.TreeSet;
  * RBAC, a principal is an authenticated identity, and a binding grants a role to a principal or group.
  */
 final class PrincipalAccess {
+    /** Starts the description of a token from {@code access grant}. Stored tokens have it, so it must not change. */
+    static final String GRANT_MARKER = "access grant";
+
     /** {@code access grant} creates its bindings at most this long before it issues the token. */
     private static final long SAME_GRANT_TOLERANCE_MS = 10_000;
 
@@ -138,7 +141,7 @@ final class PrincipalAccess {
                 // A binding belongs to the same grant as the token if both expire at almost the same time. The
                 // difference can be negative, because the CLI only estimates the registry's clock.
                 long gapMs = Math.abs(Timestamps.toMillis(token.getExpiresAt()) - expiresAtMs);
-                if (!token.getDescription().startsWith("access grant") || gapMs > SAME_GRANT_TOLERANCE_MS) {
+                if (!token.getDescription().startsWith(GRANT_MARKER) || gapMs > SAME_GRANT_TOLERANCE_MS) {
                     mesh.streams()
                             .note(name + " still expires at " + Timestamps.toString(binding.getExpiresAt())
                                     + ". If the token needs it, grant it again without an expiry.");

@@ -182,7 +182,7 @@ public final class TeamCommand implements Callable<Integer> {
                             .setTtl(Durations.fromMillis(validity.toMillis()))
                             .setRenewable(isRenewable)
                             .setDescription(
-                                    accessKind == null ? "access grant --lock" : "access grant --as " + accessKind)
+                                    PrincipalAccess.GRANT_MARKER + (accessKind == null ? " --lock" : " --as " + accessKind))
                             .build(),
                     options());
             try {

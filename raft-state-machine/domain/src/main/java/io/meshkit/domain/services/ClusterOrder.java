@@ -15,6 +15,9 @@ import java.util.SortedMap;
  * <p>Clusters that are draining or in maintenance get no calls. Immutable.
  */
 public record ClusterOrder(SortedMap<String, Position> positions) {
+    /** Released nodes send this prefix too, so it must not change. */
+    private static final String UNAVAILABLE_PREFIX = "cluster ";
+
     /**
      * What decides the order of one of the service's clusters.
      *
@@ -28,11 +31,16 @@ public record ClusterOrder(SortedMap<String, Position> positions) {
                 || positions.keySet().stream().filter(this::isPassive).count() > 1;
     }
 
+    /** Returns true if an endpoint was left out because of its cluster, which no field of the API tells. */
+    public static boolean isUnavailableReason(String leftOut) {
+        return leftOut.startsWith(UNAVAILABLE_PREFIX);
+    }
+
     /** Returns why the cluster's peers must not receive calls; empty if they may. */
     String unavailableReason(String id) {
         ClusterState state = cluster(id).state();
         return state == ClusterState.CLUSTER_STATE_DRAINING || state == ClusterState.CLUSTER_STATE_MAINTENANCE
-                ? "cluster " + ServiceInstance.stateName(state)
+                ? UNAVAILABLE_PREFIX + ServiceInstance.stateName(state)
                 : "";
     }
 
