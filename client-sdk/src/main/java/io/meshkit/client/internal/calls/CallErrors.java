@@ -171,21 +171,23 @@ public final class CallErrors {
                 .build();
     }
 
-    /** Adds how to find out whether a change was applied, unless the node's hint already says so. */
-    static ErrorDetail withUnknownOutcomeHint(ErrorDetail detail, boolean hasRequestId) {
-        String hint = detail.getHint();
-        // Remediation gives the same advice for an error without a hint.
-        if (hasRequestId && (hint.isEmpty() || hint.contains("same request id"))) {
-            return detail;
-        }
+    /**
+     * Adds how to find out whether a change was applied. Callers may not know the request id, which is often generated.
+     *
+     * @param last the last attempt's failure; a node that reports an unknown outcome gives its own advice
+     */
+    static ErrorDetail withUnknownOutcomeHint(ErrorDetail detail, Failure last, String requestId) {
+        String advice;
         // A retry would only get the same oversized response again.
-        String advice = hasRequestId && ErrorCode.ofName(detail.getCode()) != ErrorCode.LIMIT_EXCEEDED
-                ? "Retry with the same request id, or read the record to check."
-                : "Check the current state before you retry.";
+        if (requestId.isEmpty() || ErrorCode.ofName(detail.getCode()) == ErrorCode.LIMIT_EXCEEDED) {
+            advice = "The change may have been applied. Check the current state before you retry.";
+        } else if (last.fromNode() && last.code().retryable() && last.detail().getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN && !detail.getHint().isEmpty()) {
+            advice = "The request id is " + requestId + ".";
+        } else {
+            advice = "The change may have been applied. To apply it only once, retry with request id " + requestId + ".";
+        }
         // The existing hint comes last, because it may end with a command.
-        return detail.toBuilder()
-                .setHint(("The change may have been applied. " + advice + " " + hint).strip())
-                .build();
+        return detail.toBuilder().setHint((advice + " " + detail.getHint()).strip()).build();
     }
 
     static ErrorDetail failedInPrimaryRegion(String region, Failure failure, ErrorDetail detail) {

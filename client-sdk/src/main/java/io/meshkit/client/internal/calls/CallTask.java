@@ -525,8 +525,7 @@ public final class CallTask<Q extends Message, R extends Message>
             detail = detail.toBuilder().setApplied(Applied.APPLIED_NO).build();
         }
         if (detail.getApplied() == Applied.APPLIED_UNKNOWN) {
-            detail = CallErrors.withUnknownOutcomeHint(
-                    detail, !traits.requestId(request).isEmpty());
+            detail = CallErrors.withUnknownOutcomeHint(detail, failure, traits.requestId(request));
         }
         RegistryException error = new RegistryException(detail);
         finish(
