@@ -2,8 +2,8 @@ package io.meshkit.client;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.omnirelay.internal.files.FileErrors;
-import io.omnirelay.transport.internal.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -172,7 +172,7 @@ final class ClientErrors {
     }
 
     private static String configTimeout(String name, Duration deadline) {
-        return "config " + name + " could not be read within " + DurationText.of(deadline) + ": ";
+        return "config " + name + " could not be read within " + Quantities.format(deadline) + ": ";
     }
 
     // Leases, locks and leadership
@@ -187,7 +187,7 @@ final class ClientErrors {
     static RegistryException ttlNotPositive(Duration ttl) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "the TTL " + DurationText.of(ttl) + " is not positive",
+                "the TTL " + Quantities.format(ttl) + " is not positive",
                 "Use the TTL with which the lease was requested.");
     }
 

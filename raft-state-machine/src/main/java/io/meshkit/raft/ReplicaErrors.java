@@ -2,7 +2,7 @@ package io.meshkit.raft;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.validation.Quantities;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.v1.ErrorDetail;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;

@@ -45,6 +45,7 @@ final class JavaSurface {
     private static boolean isOpen(Class<?> type) {
         Class<?> outer = type.getEnclosingClass();
         return !type.getPackageName().startsWith("io.meshkit.client.internal.")
+                && !type.getPackageName().equals("io.meshkit.api.internal")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal.tls")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal.connections")

@@ -1,6 +1,7 @@
 package io.meshkit.spring;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.client.ClientContext;
 import io.meshkit.spring.internal.config.Rejection;
 import java.nio.file.Path;
@@ -148,7 +149,7 @@ final class SettingErrors {
 
     static MeshKitSettingException ttlOutOfRange(Duration ttl) {
         return new MeshKitSettingException(
-                "meshkit.registration.ttl is " + ttl + ", which is out of range.",
+                "meshkit.registration.ttl is " + Quantities.format(ttl) + ", which is out of range.",
                 "Use a TTL from 1s to 1d. A number without a unit means milliseconds.",
                 null);
     }
@@ -163,7 +164,7 @@ final class SettingErrors {
 
     static MeshKitSettingException refreshIntervalTooShort(Duration refreshInterval) {
         return new MeshKitSettingException(
-                "meshkit.discovery.migration.refresh-interval is " + refreshInterval + ", which is too short.",
+                "meshkit.discovery.migration.refresh-interval is " + Quantities.format(refreshInterval) + ", which is too short.",
                 "Use 100ms or more. A number without a unit means milliseconds.",
                 null);
     }

@@ -1,6 +1,6 @@
 package io.meshkit.raft.health;
 
-import io.meshkit.domain.validation.Quantities;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskReport.State;
 import io.meshkit.raft.DiskStatus;

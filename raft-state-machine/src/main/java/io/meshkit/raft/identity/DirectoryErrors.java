@@ -2,7 +2,7 @@ package io.meshkit.raft.identity;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.validation.Quantities;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;

@@ -2,6 +2,7 @@ package io.meshkit.server.admission;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Creates the errors of admission control. */
@@ -47,7 +48,7 @@ final class AdmissionErrors {
     static RegistryException responseTooLarge(long bytesMax, String hint) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
-                "the response would exceed " + (bytesMax < (1 << 20) ? bytesMax + " bytes" : (bytesMax >> 20) + " MiB"),
+                "the response would exceed " + Quantities.formatMiB(bytesMax),
                 hint + " Alternatively, raise admission.unsent-bytes-max.");
     }
 
@@ -68,7 +69,7 @@ final class AdmissionErrors {
     static RegistryException readTimedOut(long bytes) {
         return RegistryException.of(
                 ErrorCode.DEADLINE_EXCEEDED,
-                "the read timed out after scanning " + (bytes >> 20) + " MiB of records",
+                "the read timed out after scanning " + Quantities.formatMiB(bytes) + " of records",
                 "Use a narrower filter, such as a namespace or a role, or increase the timeout.");
     }
 

@@ -3,6 +3,7 @@ package io.meshkit.server.disk;
 import com.codahale.metrics.Counter;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.v1.Command;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -92,12 +93,8 @@ public final class DiskGate {
     }
 
     private String describeShortage() {
-        return formatSize(freeBytes) + " free, less than storage.free-bytes-min ("
-                + formatSize(freeBytesMin.getAsLong()) + ") plus " + formatSize(compactionBytes) + " for compactions";
-    }
-
-    private static String formatSize(long bytes) {
-        return bytes < (1 << 20) ? bytes + " bytes" : (bytes >> 20) + " MiB";
+        return Quantities.formatMiB(freeBytes) + " free, less than storage.free-bytes-min ("
+                + Quantities.formatMiB(freeBytesMin.getAsLong()) + ") plus " + Quantities.formatMiB(compactionBytes) + " for compactions";
     }
 
     /** Returns the bytes reserved for compactions, in addition to the configured minimum. */

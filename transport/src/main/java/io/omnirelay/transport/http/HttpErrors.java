@@ -2,11 +2,11 @@ package io.omnirelay.transport.http;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.netty.handler.codec.http.HttpVersion;
 import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.internal.DurationText;
 import io.omnirelay.transport.internal.OverloadMessages;
 import java.time.Duration;
 import java.util.Objects;
@@ -99,7 +99,7 @@ final class HttpErrors {
         return Problem.of(
                 408,
                 ErrorCode.INVALID_REQUEST,
-                "the request " + part + " did not arrive within " + DurationText.of(timeout),
+                "the request " + part + " did not arrive within " + Quantities.format(timeout),
                 "Check the network connection, and retry.");
     }
 

@@ -1,5 +1,6 @@
 package io.omnirelay.transport.http3;
 
+import io.meshkit.api.internal.Quantities;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -16,7 +17,6 @@ import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.ConnectionInfo;
-import io.omnirelay.transport.internal.DurationText;
 import io.omnirelay.transport.internal.connections.ConnectionSlot;
 import io.omnirelay.transport.tls.TlsFailures;
 import java.net.InetSocketAddress;
@@ -113,7 +113,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                             if (info == null) {
                                 reportRefusal(
                                         Refusal.TIMEOUT,
-                                        "the handshake did not complete within " + DurationText.of(handshakeTimeout));
+                                        "the handshake did not complete within " + Quantities.format(handshakeTimeout));
                                 ctx.close();
                             }
                         },

@@ -3,11 +3,11 @@ package io.omnirelay.agent.consul;
 import com.google.gson.JsonParseException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.PassedRequests;
 import io.omnirelay.agent.consul.http.Request;
 import io.omnirelay.internal.files.FileErrors;
-import io.omnirelay.transport.internal.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,7 +132,7 @@ final class ConsulErrors {
     static ApiException tooStale(Duration staleness) {
         return new ApiException(
                 500,
-                "The agent's cached data has been stale for " + DurationText.of(staleness)
+                "The agent's cached data has been stale for " + Quantities.format(staleness)
                         + ", which the request's consistent or max_stale parameter does not allow."
                         + " Retry later, or omit the parameter.");
     }

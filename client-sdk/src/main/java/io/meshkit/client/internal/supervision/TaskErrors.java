@@ -2,7 +2,7 @@ package io.meshkit.client.internal.supervision;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.transport.internal.DurationText;
+import io.meshkit.api.internal.Quantities;
 import java.time.Duration;
 
 /** The errors that all kinds of background task share. */
@@ -19,7 +19,7 @@ public final class TaskErrors {
     static RegistryException ttlOutOfRange(Duration ttl) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "the TTL " + DurationText.of(ttl) + " is out of range",
+                "the TTL " + Quantities.format(ttl) + " is out of range",
                 "Use a TTL from 1 s to 1 day.");
     }
 

@@ -2,9 +2,9 @@ package io.meshkit.client.internal.watches;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeChannel;
-import io.omnirelay.transport.internal.DurationText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +78,7 @@ final class WatchErrors {
     static Failure nodeSilent(NodeChannel node, Duration time) {
         return localFailure(
                 ErrorCode.NO_QUORUM,
-                "node " + node.endpoint() + " sent no message on the watch stream for " + DurationText.of(time),
+                "node " + node.endpoint() + " sent no message on the watch stream for " + Quantities.format(time),
                 "");
     }
 

@@ -1,10 +1,10 @@
 package io.meshkit.domain.bootstrap;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ExpectedAttestation;

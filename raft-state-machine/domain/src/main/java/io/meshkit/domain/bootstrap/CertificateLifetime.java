@@ -1,9 +1,9 @@
 package io.meshkit.domain.bootstrap;
 
 import com.google.protobuf.Duration;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;

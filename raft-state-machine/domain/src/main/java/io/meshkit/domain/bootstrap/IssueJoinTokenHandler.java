@@ -2,6 +2,7 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.LogTime;
@@ -13,7 +14,6 @@ import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ExpectedAttestation;

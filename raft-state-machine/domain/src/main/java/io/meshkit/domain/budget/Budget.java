@@ -2,10 +2,10 @@ package io.meshkit.domain.budget;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CommandOutcome;

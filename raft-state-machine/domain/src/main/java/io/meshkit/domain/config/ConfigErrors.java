@@ -3,9 +3,9 @@ package io.meshkit.domain.config;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.v1.ErrorDetail;
 
 /** The errors of requests for config documents. */

@@ -1,9 +1,9 @@
 package io.meshkit.domain.leadership;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Leadership;
 import org.jspecify.annotations.Nullable;

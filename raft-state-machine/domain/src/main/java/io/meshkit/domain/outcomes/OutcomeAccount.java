@@ -2,13 +2,13 @@ package io.meshkit.domain.outcomes;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Table;

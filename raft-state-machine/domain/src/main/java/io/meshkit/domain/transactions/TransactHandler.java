@@ -2,6 +2,7 @@ package io.meshkit.domain.transactions;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.Authorization;
 import io.meshkit.domain.kernel.CommandContext;
@@ -13,7 +14,6 @@ import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;

@@ -2,6 +2,7 @@ package io.meshkit.domain.usage;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.CommandContext;
@@ -11,7 +12,6 @@ import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.ErrorDetail;

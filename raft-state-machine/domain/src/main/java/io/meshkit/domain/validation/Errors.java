@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.ProtocolMessageEnum;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import java.util.Collection;

@@ -3,6 +3,7 @@ package io.meshkit.domain.workers;
 import static io.meshkit.domain.rebalance.policy.RebalancePolicyKind.REBALANCE_POLICY;
 import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
@@ -13,7 +14,6 @@ import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.placement.PlacementLabels;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.domain.validation.Quantities;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.OwnerSource;

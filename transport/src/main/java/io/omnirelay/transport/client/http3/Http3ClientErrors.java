@@ -2,9 +2,9 @@ package io.omnirelay.transport.client.http3;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.internal.Quantities;
 import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
 import io.omnirelay.transport.grpc.wire.GrpcStatus;
-import io.omnirelay.transport.internal.DurationText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +17,13 @@ final class Http3ClientErrors {
     static Http3ConnectException handshakeTimedOut(long timeoutMs) {
         return new Http3ConnectException(
                 Kind.TIMEOUT,
-                "the handshake did not complete within " + DurationText.of(Duration.ofMillis(timeoutMs)),
+                "the handshake did not complete within " + Quantities.format(Duration.ofMillis(timeoutMs)),
                 null);
     }
 
     static Http3ConnectException noAnswer(long timeoutMs) {
         return new Http3ConnectException(
-                Kind.NO_ANSWER, "no answer within " + DurationText.of(Duration.ofMillis(timeoutMs)), null);
+                Kind.NO_ANSWER, "no answer within " + Quantities.format(Duration.ofMillis(timeoutMs)), null);
     }
 
     static Http3ConnectException connectAfterShutdown() {
@@ -57,7 +57,7 @@ final class Http3ClientErrors {
 
     static Status deadlineExceeded(long timeoutMs) {
         return Status.DEADLINE_EXCEEDED.withDescription(
-                "the call did not complete within its deadline of " + DurationText.of(Duration.ofMillis(timeoutMs)));
+                "the call did not complete within its deadline of " + Quantities.format(Duration.ofMillis(timeoutMs)));
     }
 
     static Status rejectedByServer() {

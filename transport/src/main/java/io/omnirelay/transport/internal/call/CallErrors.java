@@ -5,8 +5,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.omnirelay.transport.Errors;
-import io.omnirelay.transport.internal.DurationText;
 import io.omnirelay.transport.internal.OverloadMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -77,7 +77,7 @@ final class CallErrors {
     static StatusRuntimeException requestTimedOut(AbstractCall<?, ?> call, Duration timeout) {
         return Errors.toGrpc(call.error(
                         ErrorCode.INVALID_REQUEST,
-                        "the request body did not arrive within " + DurationText.of(timeout),
+                        "the request body did not arrive within " + Quantities.format(timeout),
                         "Check for a slow network or a stalled client. A client must send the request message and"
                                 + " half-close the stream right after the headers.")
                 .build());

@@ -1,5 +1,7 @@
-package io.meshkit.domain.validation;
+package io.meshkit.api.internal;
 
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -31,6 +33,24 @@ public final class Quantities {
             remainingMs %= unit.size();
         }
         return parts.toString();
+    }
+
+    /** Returns a text such as {@code 250 ms}, {@code 1.5 s} or {@code 48 h}, without fractions of a millisecond. */
+    public static String format(Duration time) {
+        long seconds = time.getSeconds();
+        if (seconds == 0) {
+            return time.toMillis() + " ms";
+        }
+        if (seconds % 60 == 0 && time.toMillisPart() == 0) {
+            return seconds % 3_600 == 0 ? time.toHours() + " h" : time.toMinutes() + " min";
+        }
+        BigDecimal exact = BigDecimal.valueOf(seconds).add(BigDecimal.valueOf(time.toMillisPart(), 3));
+        return exact.stripTrailingZeros().toPlainString() + " s";
+    }
+
+    /** Formats a size in whole MiB, or in bytes if it is smaller. Rounds down, so that free space is not overstated. */
+    public static String formatMiB(long bytes) {
+        return bytes < (1 << 20) ? bytes + " bytes" : (bytes >> 20) + " MiB";
     }
 
     /** Formats a size, such as {@code 1.5 MiB}. Rounds up, so that a size just above a round limit differs from it. */

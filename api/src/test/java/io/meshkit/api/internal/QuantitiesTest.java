@@ -1,11 +1,26 @@
-package io.meshkit.domain.validation;
+package io.meshkit.api.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class QuantitiesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "PT0S, 0 ms",
+        "PT0.25S, 250 ms",
+        "PT30S, 30 s",
+        "PT60.5S, 60.5 s",
+        "PT2M, 2 min",
+        "P2D, 48 h",
+        "-PT0.5S, -0.5 s"
+    })
+    void format_usesAReadableUnit(Duration time, String text) {
+        assertThat(Quantities.format(time)).isEqualTo(text);
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 0s", "999, 999ms", "5400000, 1h 30m", "86400001, 1d 1ms", "-61000, -1m 1s"})
     void formatMs_isExact(long ms, String expected) {
