@@ -14,7 +14,6 @@ import io.meshkit.v1.RegisterPeerRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * A service on this machine that {@code mesh run} or {@code mesh agent} supervises: the peer record (service instance)
@@ -22,9 +21,6 @@ import java.util.regex.Pattern;
  */
 public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks) {
     public static final String LEASE_TTL_DEFAULT = "15s";
-
-    /** The registry refuses an address of any other form. */
-    private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.+]|[^\\[:]+):[0-9]{1,5}");
 
     private static final Duration VERIFY_TIMEOUT = Duration.ofSeconds(5);
 
@@ -65,11 +61,11 @@ public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks)
         return peer.getId();
     }
 
-    /** The registry accepts these addresses, but leaves them out of discovery. */
+    /** The registry refuses these addresses, or leaves them out of discovery. */
     private void warnOfUnusableAddresses(Consumer<String> log) {
         for (PeerEndpoint endpoint : peer.getEndpointsList()) {
             String address = endpoint.getAddress();
-            if (HOST_AND_PORT.matcher(address).matches() && HostPort.of(address).kind() == HostPort.Kind.UNUSABLE) {
+            if (HostPort.of(address).kind() == HostPort.Kind.UNUSABLE) {
                 log.accept(id() + ": warning: the endpoint " + address + " gets no calls, because its address is a"
                         + " wildcard or malformed; use an address that clients can reach");
             }

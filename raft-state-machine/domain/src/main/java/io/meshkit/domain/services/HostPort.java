@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
  * @param host a name in lower case, an IPv4 address, or an IPv6 address with all eight groups
  */
 public record HostPort(String host, int port, Kind kind) {
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.*]|[^\\[].*):([0-9]{1,5})");
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern IPV6_GROUP = Pattern.compile("[0-9a-f]{1,4}");
@@ -33,11 +35,14 @@ public record HostPort(String host, int port, Kind kind) {
         UNUSABLE
     }
 
-    /** Parses an address of the form {@code host:port}. */
+    /** Parses an address, which is unusable unless it has the form {@code host:port}. */
     public static HostPort of(String address) {
-        int colon = address.lastIndexOf(':');
-        String host = address.substring(0, colon).toLowerCase(Locale.ROOT);
-        int port = Integer.parseInt(address.substring(colon + 1));
+        Matcher parts = HOST_AND_PORT.matcher(address);
+        if (!parts.matches()) {
+            return new HostPort(address, 0, Kind.UNUSABLE);
+        }
+        String host = parts.group(1).toLowerCase(Locale.ROOT);
+        int port = Integer.parseInt(parts.group(2));
         if (host.startsWith("[")) {
             return parseIpv6(host.substring(1, host.length() - 1), port);
         }

@@ -28,6 +28,12 @@ class HostPortProperties {
         assertThat(ours.isIp() ? ours.host() : null).isEqualTo(byTheJdk(text));
     }
 
+    @Example
+    void addressOfAnotherForm_isUnusable() {
+        assertThat(Stream.of("", "host", "host:", "host:http", "[:80", "[::1]", "host:99999999999"))
+                .allMatch(address -> HostPort.of(address).kind() == HostPort.Kind.UNUSABLE);
+    }
+
     private static String byTheJdk(String text) {
         try {
             InetAddress address = InetAddress.ofLiteral(text);
