@@ -6,13 +6,13 @@ import java.util.regex.Pattern;
 
 /**
  * Turns the output of {@code server run --check}, which validates a node's configuration, into findings for the
- * diagnostic command {@code omnirelay doctor}. It extracts TLS problems, notes on certificates, and members whose
+ * diagnostic command {@code omnirelay doctor}. It extracts TLS problems, skipped handshakes, and members whose
  * configured address differs from the one stored in the Raft membership.
  * Lines are recognized by their severity and the key of their setting, so their wording may change.
  */
 public final class ServerCheckFindings {
     private static final Pattern TLS_PROBLEM = Pattern.compile("(?m)^  ((?:tls\\.[a-z.]+|replication): .*)$");
-    private static final Pattern TLS_NOTE = Pattern.compile("(?m)^  note: (tls\\.[a-z.]+: .*)$");
+    private static final Pattern TLS_SKIPPED = Pattern.compile("(?m)^  note: skipped: (tls\\.[a-z.]+: .*)$");
 
     private static final Pattern CHANGED_ADDRESS = Pattern.compile("(?m)^  (?:warning: )?(members: .*)$");
 
@@ -30,7 +30,7 @@ public final class ServerCheckFindings {
     private static List<Finding> tlsFindings(String node, String output, int exitCode) {
         List<Finding> findings = new ArrayList<>();
         TLS_PROBLEM.matcher(output).results().forEach(line -> findings.add(Check.TLS.warning(node, line.group(1), "")));
-        TLS_NOTE.matcher(output).results().forEach(line -> findings.add(Check.TLS.unknown(node, line.group(1))));
+        TLS_SKIPPED.matcher(output).results().forEach(line -> findings.add(Check.TLS.unknown(node, line.group(1))));
         if (!findings.isEmpty()) {
             return findings;
         }

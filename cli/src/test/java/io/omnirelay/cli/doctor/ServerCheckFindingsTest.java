@@ -9,7 +9,8 @@ class ServerCheckFindingsTest {
     @ParameterizedTest
     @CsvSource({
         "tls.raft:,2,WARNING",
-        "note: tls.client:,0,UNKNOWN",
+        "note: skipped: tls.client:,0,UNKNOWN",
+        "note: tls.client:,0,WELL",
         "note: listen.grpc-port:,0,WELL",
         "listen.host:,2,UNKNOWN"
     })
