@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Rewrites a server's error so that it names the command-line option instead of the request field. There is no mapping
@@ -72,7 +73,7 @@ final class OptionNames {
         for (var option : command.options()) {
             if (!CommonOptions.isCommon(option)) {
                 best = best.betterOf(
-                        match(option.longestName(), option.longestName().substring(2), words, lastSegmentStart));
+                        match(currentName(option), option.longestName().substring(2), words, lastSegmentStart));
             }
         }
         for (var argument : command.positionalParameters()) {
@@ -81,6 +82,14 @@ final class OptionNames {
             }
         }
         return best.words == 0 ? Optional.empty() : Optional.of(best.name);
+    }
+
+    /** Returns the first long name. Any later ones are former names. */
+    static String currentName(OptionSpec option) {
+        return Arrays.stream(option.names())
+                .filter(name -> name.startsWith("--"))
+                .findFirst()
+                .orElse(option.longestName());
     }
 
     /**

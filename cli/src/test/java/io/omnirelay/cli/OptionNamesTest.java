@@ -65,12 +65,12 @@ class OptionNamesTest {
                         || sample.arguments().stream().anyMatch(List.of(option.names())::contains);
                 // What many commands have in common is tried with one of each group.
                 if (apart || !seen.add(sample.path().replaceFirst(" [^ ]+$", "") + option.longestName())) {
-                    untried.add(option.longestName());
+                    untried.add(OptionNames.currentName(option));
                     continue;
                 }
                 changed(sample, usual, option)
                         .forEach(field -> setBy.computeIfAbsent(field, any -> new TreeSet<>())
-                                .add(option.longestName()));
+                                .add(OptionNames.currentName(option)));
             }
             found += setBy.size();
             setBy.forEach((field, options) -> {
