@@ -45,7 +45,7 @@ class LeadershipHandlersTest {
                         INVALID_REQUEST,
                         "ttl is 0s"),
                 Refusal.of("too many labels", manyLabels.build(), LIMIT_EXCEEDED, "at most 64"),
-                Refusal.of("led", Make.campaign("x", "b", false), PRECONDITION_FAILED, "has the leader a", LED),
+                Refusal.of("led", Make.campaign("x", "b", false), PRECONDITION_FAILED, "x is already held by a", LED),
                 Refusal.of("full queue", Make.campaign("x", "z", true), LIMIT_EXCEEDED, "64 waiting candidates", full),
                 Refusal.of("resign: no scope", Make.resign("x", "a", 0), NOT_FOUND, "leadership x"),
                 Refusal.of("resign: another lease", Make.resign("x", "a", 9), LEASE_EXPIRED, "has lease 1", LED),

@@ -16,8 +16,8 @@ final class LeadershipErrors {
 
     static ErrorDetail hasLeader(Leadership.Builder scope) {
         return Errors.precondition(
-                "election " + scope.getScope() + " already has the leader " + scope.getLeaderId(),
-                "Retry later, or set queue to true in the request (--queue in the CLI) to wait for the leadership.");
+                scope.getScope() + " is already held by " + scope.getLeaderId(),
+                "Retry later, or set queue to true in the request (--queue in the CLI) to wait for it.");
     }
 
     static ErrorDetail tooManyCandidates(String scope) {
