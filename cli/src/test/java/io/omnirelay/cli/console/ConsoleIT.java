@@ -150,8 +150,8 @@ class ConsoleIT {
                 .contains("it's hot — 90 °C");
     }
 
-    private static Path contextOf(String principal, String role) throws IOException {
-        cli.ok("mesh", "access", "bindings", "grant", "--principal", principal, "--role", role);
+    private static Path contextOf(String principal, String roleAndOptions) throws IOException {
+        cli.ok(("mesh access bindings grant --principal " + principal + " --role " + roleAndOptions).split(" "));
         Path context = Files.createDirectories(directory.resolve(principal));
         Files.writeString(
                 context.resolve("token"), cli.ok("mesh", "access", "tokens", "issue", principal, "--secret-only"));
@@ -249,6 +249,25 @@ class ConsoleIT {
         browser.awaitText("Certificates of this node");
 
         assertThat(Long.parseLong(browser.eval(undeclared))).isEqualTo(before);
+    }
+
+    @Test
+    void restrictedCredential_seesItsShards_andStopsPolling() throws Exception {
+        RunningConsole team = RunningConsole.start(contextOf("team", "mesh.read --namespace orders"));
+        try {
+            visit(team, "#shards");
+            browser.awaitText("s-1");
+            browser.awaitText("Peers, clusters and plans are not listed");
+
+            browser.run("""
+                    Promise.all([
+                      import('./console/health.js').then(health => health.followHealth(() => {})),
+                      import('./console/load.js').then(load => load.startSampling()),
+                    ]).then(() => window.pollingEnded = true)""");
+            browser.await("window.pollingEnded === true");
+        } finally {
+            team.process().destroyForcibly();
+        }
     }
 
     @Test

@@ -36,9 +36,9 @@ export class Answer {
     return this.value;
   }
 
-  /** The registry has moved. */
+  /** The registry has moved. A forbidden path is not requested again until its view is reopened. */
   moved() {
-    if (this.asked && this.path() === this.asked && !this.timer) {
+    if (this.asked && this.path() === this.asked && !this.timer && this.problem?.status !== 403) {
       this.timer = setTimeout(() => {
         this.timer = 0;
         // Requests to a node that hangs would use up the browser's connections.

@@ -41,6 +41,9 @@ async function enter() {
     me = await get('meshkit/access/whoami');
     trouble = null;
     forgetRights();
+    [regions, ...open?.answers ?? []].forEach(answer => answer.forget());
+    open?.closed?.();
+    open = null;
     live?.stop();
     live = new Live(['peer', 'cluster', 'rebalance_plan', 'replication', 'approval'], moved).start();
     followHealth(moved);
@@ -95,7 +98,7 @@ const frame = (view, content) => html`
   </header>
   <main id="content" tabindex="-1">
     ${healthBanner()}
-    ${live.state === 'refused' ? html`<p class="problem">You do not have permission to watch the mesh: ${live.problem.message}</p>` : ''}
+    ${live.state === 'refused' ? html`<p class="problem">Peers, clusters and plans are not listed, because you may not read all of them: ${live.problem.message}</p>` : ''}
     ${content}
   </main>
   ${dialog()}

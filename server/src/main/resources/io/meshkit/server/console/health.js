@@ -81,7 +81,7 @@ async function check() {
 
 let turn = 0;
 
-/** Polls until it is called again or stopped. @param changed called when the state or the lost members change */
+/** Polls until it is called again, stopped or forbidden. @param changed called when the state or the lost members change */
 export async function followHealth(changed) {
   const mine = ++turn;
   while (mine === turn) {
@@ -92,6 +92,9 @@ export async function followHealth(changed) {
         changed();
       }
       redraw();
+      if (health.problem?.status === 403) {
+        return;
+      }
     }
     await new Promise(done => setTimeout(done, INTERVAL_MS));
   }

@@ -40,8 +40,10 @@ export class Live {
    * @param kinds of record, as the registry names them
    * @param onMove called after each message
    * @param keep what to keep of a record: there may be a million
+   * @param namespace of the shards to watch; empty for all
    */
-  constructor(kinds, onMove, keep = record => record) {
+  constructor(kinds, onMove, keep = record => record, namespace = '') {
+    this.namespace = namespace;
     this.kinds = kinds;
     this.onMove = onMove;
     this.keep = keep;
@@ -120,7 +122,7 @@ export class Live {
     addEventListener('pagehide', () => silent.abort(), {signal});
     let timer = setTimeout(() => silent.abort(), SILENCE_MS);
     try {
-      const response = await request('GET', `meshkit/events?${query({kinds: this.kinds})}`, {
+      const response = await request('GET', `meshkit/events?${query({kinds: this.kinds, namespace: this.namespace})}`, {
         signal,
         headers: this.position ? {'last-event-id': this.position} : {},
       });

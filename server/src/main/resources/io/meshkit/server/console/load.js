@@ -61,6 +61,9 @@ export async function startSampling() {
       problem = failure;
     }
     redraw();
+    if (problem?.status === 403) {
+      return;
+    }
     // The first points come sooner, so that the charts do not start empty.
     await new Promise(done => setTimeout(done, points.length < 2 ? 1000 : INTERVAL_MS));
   }

@@ -50,7 +50,7 @@ const map = new CellMap((context, node, x, y, size, colours) => {
 let shown = {key: '', shards: [], counts: {}, bands: []};
 
 function select(peers, {q = '', namespace = '', state = '', owner = ''}) {
-  const key = [live.version, peers.version, q, namespace, state, owner].join('\n');
+  const key = [live.namespace, live.version, peers.version, q, namespace, state, owner].join('\n');
   if (key !== shown.key) {
     const words = q.toLowerCase().split(/\s+/).filter(Boolean);
     const all = live.list('shard');
@@ -106,7 +106,7 @@ const filters = ({q = '', namespace = '', state = '', owner = ''}, {namespaces, 
   <div class="filters" role="search">
     <input type="search" aria-label="Filter shards" placeholder="Shard, owner or worker" .value=${q} @input=${e => replace({q: e.target.value})}>
     <select aria-label="Namespace" @change=${e => replace({namespace: e.target.value})}>
-      <option value="">All namespaces</option>
+      ${live.namespace ? '' : html`<option value="">All namespaces</option>`}
       ${namespaces.map(each => html`<option value=${each} ?selected=${each === namespace}>${each}</option>`)}
     </select>
     <div class="states" role="group" aria-label="State">
@@ -116,6 +116,17 @@ const filters = ({q = '', namespace = '', state = '', owner = ''}, {namespaces, 
       ${owner ? html`<a href=${linkWith({owner: ''})} aria-current="true" title="Show those of every node">of ${owner} ×</a>` : ''}
     </div>
   </div>`;
+
+/** A viewer who may not watch all shards watches one of their namespaces at a time. Returns those namespaces. */
+function narrow(me, chosen) {
+  const own = [...new Set(me.rights.flatMap(right => right.namespaces))].filter(name => !name.includes('*')).sort();
+  const namespace = own.includes(chosen) ? chosen : own[0] ?? '';
+  if ((live.namespace || live.state === 'refused') && namespace !== live.namespace) {
+    live.stop();
+    live = new Live(['shard'], live.onMove, keep, namespace).start();
+  }
+  return own;
+}
 
 export default {
   title: 'Shards',
@@ -131,20 +142,21 @@ export default {
     live.stop();
   },
 
-  draw(peers) {
+  draw(peers, me) {
     const {parameters} = place();
+    const own = narrow(me, parameters.namespace);
     const selection = select(peers, parameters);
     return html`
       <h1 class="hidden">Shards</h1>
       ${plansSection(peers, parameters)}
-      ${filters(parameters, selection)}
-      ${live.state === 'refused' ? html`<p class="problem">${live.problem.message}</p>` : ''}
+      ${filters(parameters, live.namespace ? {...selection, namespaces: own} : selection)}
+      ${live.state === 'refused' ? html`<p class="problem">This list is empty, because you may not read all of its records: ${live.problem.message}</p>` : ''}
       <div class="map">
         <canvas id="heat" role="img" aria-label=${`Shards by node and zone; the table below lists ${count(selection.shards.length)}`}
           @click=${e => open(map.at(e))} @pointermove=${point} @pointerleave=${() => point()}></canvas>
         <div id="tip" class="tip" hidden></div>
       </div>
-      ${selection.shards.length === 0 ? html`<p class="soft">${live.state === 'live' ? 'No shard matches.' : 'Loading…'}</p>` : ''}
+      ${selection.shards.length === 0 && live.state !== 'refused' ? html`<p class="soft">${live.state === 'live' ? 'No shard matches.' : 'Loading…'}</p>` : ''}
       ${rows({id: 'shards', label: 'Shards', columns, items: selection.shards, key: each => `${each.namespace}/${each.id}`})}`;
   },
 
