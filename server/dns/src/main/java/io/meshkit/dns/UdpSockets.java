@@ -38,6 +38,9 @@ final class UdpSockets {
      */
     private static final int SOCKETS_MAX = 32;
 
+    /** Holds a burst of queries, of which Linux's default holds about 250. The kernel may grant less. */
+    private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
+
     private final Bootstrap bootstrap;
     private final InetSocketAddress address;
     private final Map<InetAddress, ChannelFuture> byAddress = new HashMap<>();
@@ -52,6 +55,7 @@ final class UdpSockets {
         this.bootstrap = new Bootstrap()
                 .group(loops.workers())
                 .channel(loops.datagramType())
+                .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                 .handler(handler);
         if (isWildcard() && loops.datagramType() == EpollDatagramChannel.class) {
             // The wildcard socket and the per-address sockets must share the port. Unlike SO_REUSEADDR, SO_REUSEPORT
