@@ -344,6 +344,42 @@ class XdsTest {
     }
 
     @Test
+    void emptyCluster_hasAnUnreachableEndpointForGrpcJava() throws Exception {
+        ads.node.setUserAgentName("gRPC Java");
+        ads.want("endpoints", "pay").accept("endpoints");
+
+        client.peers().cordon("p3", NONE);
+        assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{0=[0]}");
+
+        register("pay", 4, "a");
+        assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{0=[4]}");
+    }
+
+    @Test
+    void subset_losesItsShareBeforeItsLastEndpoint_andRegainsItAfterItsFirst() throws Exception {
+        Service.Builder service = orders();
+        for (String version : List.of("v1", "v2")) {
+            service.addSubsetsBuilder().setName(version).setMeshVersion(version).setWeight(1);
+        }
+        put(service);
+        status();
+        ads.want("listener", "orders").accept("listener");
+        ads.want("routes", "orders").accept("routes");
+        ads.want("endpoints", "orders/v1").accept("endpoints");
+        // This response shows that the node has read the earlier acknowledgements.
+        ads.want("cluster", "orders/v2").accept("cluster");
+
+        client.peers().cordon("p1", NONE);
+        ads.accept("routes");
+        assertThat(ads.accept("endpoints").ports("orders/v1")).isEqualTo("{}");
+        ads.want("cluster", "orders/v2", "orders").accept("cluster");
+
+        client.peers().uncordon("p1", NONE);
+        assertThat(ads.accept("endpoints").ports("orders/v1")).isEqualTo("{0=[1]}");
+        ads.accept("routes");
+    }
+
+    @Test
     void record_takesThePlaceOfItsRole_untilItIsDeleted() throws Exception {
         ads.want("endpoints", "orders").accept("endpoints");
 

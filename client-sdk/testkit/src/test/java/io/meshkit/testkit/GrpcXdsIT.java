@@ -220,6 +220,20 @@ class GrpcXdsIT {
     }
 
     @Test
+    void lastPeer_getsNoCallsOnceCordoned_andAWaitingCallReachesTheNext() throws Exception {
+        start("a", "");
+        callUntilAnsweredBy("a");
+
+        client.peers().cordon("a", WHY);
+        Await.every(20).until(() -> holder("any").equals("UNAVAILABLE"));
+
+        var waiting = ClientCalls.futureUnaryCall(
+                channel.newCall(WHO, CallOptions.DEFAULT.withWaitForReady()), StringValue.getDefaultInstance());
+        start("b", "");
+        assertThat(waiting.get().getValue()).isEqualTo("b");
+    }
+
+    @Test
     void settingsForEnvoy_areAccepted() throws Exception {
         Service.Builder service = Service.newBuilder()
                 .setName("orders")

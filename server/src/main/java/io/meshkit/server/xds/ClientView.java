@@ -16,12 +16,18 @@ import org.jspecify.annotations.Nullable;
  * @param services the resources of all services, sorted by name
  * @param isAllowed whether the client may resolve a service
  * @param location the client's region and zone
+ * @param ignoresEmptyEndpoints whether the client keeps calling its last peers when a cluster becomes empty
  */
 record ClientView(
         Map<String, ServiceResources> services,
         Predicate<Service> isAllowed,
         Location location,
-        ClientSecrets secrets) {
+        ClientSecrets secrets,
+        boolean ignoresEmptyEndpoints) {
+    ClientView withServices(Map<String, ServiceResources> newServices) {
+        return new ClientView(newServices, isAllowed, location, secrets, ignoresEmptyEndpoints);
+    }
+
     @Nullable
     EncodedResource get(ResourceType type, String name) {
         // ALL_ROUTES is one route configuration for all services. Concatenating encoded protobuf messages merges them,
@@ -35,7 +41,12 @@ record ClientView(
                             .reduce(EnvoyRoutes.emptyRouteConfiguration(name), ByteString::concat));
         }
         ServiceResources service = services.get(ResourceNames.serviceOf(name));
-        return service != null && isAllowed.test(service.service()) ? service.get(type, name, location, secrets) : null;
+        if (service == null || !isAllowed.test(service.service())) {
+            return null;
+        }
+        return type == ResourceType.ENDPOINTS && ignoresEmptyEndpoints && service.lacksPeers(name)
+                ? EncodedResource.of(type, name, EnvoyClusters.unreachableEndpoint(name))
+                : service.get(type, name, location, secrets);
     }
 
     /**
@@ -48,6 +59,11 @@ record ClientView(
             case ENDPOINTS -> EncodedResource.of(type, name, EnvoyClusters.endpoints(name, List.of()));
             case ROUTES -> EncodedResource.of(type, name, EnvoyRoutes.emptyRouteConfiguration(name));
         };
+    }
+
+    boolean lacksPeers(String cluster) {
+        ServiceResources service = services.get(ResourceNames.serviceOf(cluster));
+        return service != null && service.lacksPeers(cluster);
     }
 
     Stream<String> clusters() {

@@ -23,7 +23,6 @@ import io.envoyproxy.envoy.config.endpoint.v3.LbEndpoint;
 import io.envoyproxy.envoy.config.endpoint.v3.LocalityLbEndpoints;
 import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
 import io.meshkit.domain.services.CallPolicy;
-import io.meshkit.domain.services.HostPort;
 import io.meshkit.domain.services.Location;
 import io.meshkit.domain.services.ServiceInstance;
 import io.meshkit.domain.services.ServiceProtocol;
@@ -119,13 +118,26 @@ final class EnvoyClusters {
                     .get(priority)
                     .forEach(instance -> endpointsByLocation
                             .computeIfAbsent(instance.location(), unused -> new ArrayList<>())
-                            .add(endpoint(instance.target())));
+                            .add(endpoint(instance.target().host(), instance.target().port())));
             for (Map.Entry<Location, List<LbEndpoint>> location : endpointsByLocation.entrySet()) {
                 assignment.addEndpoints(
                         locality(location.getKey(), location.getValue()).setPriority(priority));
             }
         }
         return assignment.build().toByteString();
+    }
+
+    /**
+     * Builds the endpoints of an empty cluster for grpc-java, which treats a list without a healthy endpoint as a
+     * resolution error and keeps its connections. Nothing can listen on port 0, so calls fail as unavailable. A route to
+     * another cluster is no alternative, because wait-for-ready calls would stay there after a peer has returned.
+     */
+    static ByteString unreachableEndpoint(String cluster) {
+        return ClusterLoadAssignment.newBuilder()
+                .setClusterName(cluster)
+                .addEndpoints(locality(Location.UNKNOWN, List.of(endpoint("127.0.0.1", 0))))
+                .build()
+                .toByteString();
     }
 
     /**
@@ -139,9 +151,9 @@ final class EnvoyClusters {
                 .addAllLbEndpoints(endpoints);
     }
 
-    private static LbEndpoint endpoint(HostPort target) {
+    private static LbEndpoint endpoint(String ip, int port) {
         SocketAddress.Builder socket =
-                SocketAddress.newBuilder().setAddress(target.host()).setPortValue(target.port());
+                SocketAddress.newBuilder().setAddress(ip).setPortValue(port);
         return LbEndpoint.newBuilder()
                 .setEndpoint(
                         Endpoint.newBuilder().setAddress(Address.newBuilder().setSocketAddress(socket)))

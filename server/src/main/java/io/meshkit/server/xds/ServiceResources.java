@@ -100,6 +100,12 @@ final class ServiceResources {
         return hostByName.get();
     }
 
+    /** Returns true if the cluster can have peers, but has none at present. */
+    boolean lacksPeers(String cluster) {
+        List<ServiceInstance> peers = clusters.get(cluster);
+        return peers != null && peers.isEmpty() && !cluster.equals(ResourceNames.noHolder(name));
+    }
+
     Set<String> names(ResourceType type) {
         return switch (type) {
             case CLUSTER, ENDPOINTS -> clusters.keySet();

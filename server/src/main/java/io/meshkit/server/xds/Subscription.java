@@ -245,9 +245,10 @@ final class Subscription {
      * only when it changes.
      *
      * @param mayRemove false to postpone the removal of resources
+     * @param mayEmpty false to postpone the removal of a cluster's last endpoint
      */
     @Nullable
-    Update next(ClientView view, boolean mayRemove) {
+    Update next(ClientView view, boolean mayRemove, boolean mayEmpty) {
         if (awaitingAck || isSettled()) {
             return null;
         }
@@ -264,11 +265,11 @@ final class Subscription {
         for (String name : List.copyOf(dirtyNames)) {
             // Null if the resource does not exist. While removals are postponed, such a name stays dirty.
             EncodedResource currentResource = view.get(type, name);
+            boolean maySend = currentResource == null
+                    ? mayRemove
+                    : mayEmpty || type != ResourceType.ENDPOINTS || !view.lacksPeers(name);
             // Missing endpoints and routes are sent as empty resources. For other types, ClientView.empty returns null.
-            if (currentResource != null
-                    || mayRemove
-                    || !clientResources.containsKey(name)
-                    || forcedNames.contains(name)) {
+            if (maySend || !clientResources.containsKey(name) || forcedNames.contains(name)) {
                 diffResource(
                         name,
                         currentResource == null ? ClientView.empty(type, name) : currentResource,

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 final class XdsStream implements StreamObserver<byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(XdsStream.class);
     static final int CLIENT_TEXT_LENGTH_MAX = 300;
+    private static final String GRPC_JAVA_USER_AGENT = "gRPC Java";
 
     private final XdsService service;
     private final Protocol protocol;
@@ -76,7 +77,8 @@ final class XdsStream implements StreamObserver<byte[]> {
                     service.resources(),
                     authorizer::allows,
                     new Location(sanitize(locality.getRegion()), sanitize(locality.getZone())),
-                    ClientSecrets.of(request.node()));
+                    ClientSecrets.of(request.node()),
+                    request.node().getUserAgentName().equals(GRPC_JAVA_USER_AGENT));
             clientName = sanitize(request.node().getId()) + " (" + authorizer.principal() + ")";
         }
         // Other types, such as secrets, get no response, which in xDS means that there are none.
@@ -113,7 +115,7 @@ final class XdsStream implements StreamObserver<byte[]> {
         if (view == null) {
             return;
         }
-        view = new ClientView(resources, authorizer::allows, view.location(), view.secrets());
+        view = view.withServices(resources);
         boolean hasUpdates = false;
         for (Map.Entry<ResourceType, Set<String>> entry : names.entrySet()) {
             hasUpdates |= subscription(entry.getKey()).markDirty(entry.getValue());
@@ -183,7 +185,9 @@ final class XdsStream implements StreamObserver<byte[]> {
     }
 
     private void send(ResourceType type, ClientView clientView, boolean mayRemove) {
-        Subscription.Update update = subscription(type).next(clientView, mayRemove);
+        // The routes must give a subset's share to the others before it loses its last endpoint.
+        boolean mayEmpty = subscription(ResourceType.ROUTES).isSettled();
+        Subscription.Update update = subscription(type).next(clientView, mayRemove, mayEmpty);
         if (update == null) {
             return;
         }
