@@ -17,7 +17,7 @@ final class RegistryExtension implements BeforeAllCallback, BeforeEachCallback, 
     private static final Namespace NAMESPACE = Namespace.create(RegistryExtension.class);
 
     /** Holds the shared registry, which JUnit closes after the last test. */
-    private record SharedRegistry(TestRegistry registry) implements Store.CloseableResource {
+    private record SharedRegistry(TestRegistry registry) implements Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
             registry.close();
@@ -25,7 +25,7 @@ final class RegistryExtension implements BeforeAllCallback, BeforeEachCallback, 
     }
 
     /** Holds a test's client, so that its watches and leases end with the test. */
-    private record ClientResource(MeshKitClient client) implements Store.CloseableResource {
+    private record ClientResource(MeshKitClient client) implements Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
             client.close();
@@ -35,12 +35,12 @@ final class RegistryExtension implements BeforeAllCallback, BeforeEachCallback, 
     /** Resets the registry here too, so that {@code @BeforeAll} methods see it empty. */
     @Override
     public void beforeAll(ExtensionContext context) {
-        registry(context).reset();
+        reset(context);
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        registry(context).reset();
+        reset(context);
     }
 
     @Override
@@ -60,6 +60,13 @@ final class RegistryExtension implements BeforeAllCallback, BeforeEachCallback, 
                                 unusedKey -> new ClientResource(registry.newClient()),
                                 ClientResource.class)
                         .client();
+    }
+
+    private static void reset(ExtensionContext context) {
+        TestRegistry registry = registry(context);
+        // An earlier test may have ended during an outage.
+        registry.startAgain();
+        registry.reset();
     }
 
     private static TestRegistry registry(ExtensionContext context) {

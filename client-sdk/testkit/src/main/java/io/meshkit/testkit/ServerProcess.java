@@ -48,6 +48,9 @@ final class ServerProcess implements AutoCloseable {
     private final ErrorOutput errors;
     private final BlockingQueue<String> responses = new ArrayBlockingQueue<>(16);
 
+    /** Whether a caller was interrupted or timed out before its response arrived. */
+    private boolean responseAbandoned;
+
     private ServerProcess(Process process) {
         this.process = process;
         this.commands = process.getOutputStream();
@@ -112,6 +115,9 @@ final class ServerProcess implements AutoCloseable {
 
     /** Sends a command and waits for it to complete. Throws {@link IllegalStateException} if it fails. */
     synchronized void send(String command) {
+        if (responseAbandoned) {
+            nextResponse();
+        }
         try {
             commands.write((command + "\n").getBytes(StandardCharsets.UTF_8));
             commands.flush();
@@ -122,6 +128,14 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private void await(String expected) {
+        String response = nextResponse();
+        if (!response.equals(expected)) {
+            throw failure("says: " + response, null);
+        }
+    }
+
+    private String nextResponse() {
+        responseAbandoned = true;
         String response;
         try {
             response = responses.poll(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -132,13 +146,12 @@ final class ServerProcess implements AutoCloseable {
         if (response == null) {
             throw failure("has not responded for " + RESPONSE_TIMEOUT_SECONDS + " s", null);
         }
-        if (!response.equals(expected)) {
-            // Put the end-of-output marker back, so that later callers do not wait for a response.
-            if (response.equals(END_OF_OUTPUT)) {
-                responses.offer(END_OF_OUTPUT);
-            }
-            throw failure("says: " + response, null);
+        responseAbandoned = false;
+        // Put the end-of-output marker back, so that later callers do not wait for a response.
+        if (response.equals(END_OF_OUTPUT)) {
+            responses.offer(END_OF_OUTPUT);
         }
+        return response;
     }
 
     private IllegalStateException failure(String problem, @Nullable Exception cause) {
@@ -154,7 +167,10 @@ final class ServerProcess implements AutoCloseable {
             // The process has already exited.
         }
         try {
-            String response = responses.poll(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            String response;
+            do {
+                response = responses.poll(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            } while (response != null && !response.equals(END_OF_OUTPUT));
             if (response == null) {
                 process.destroyForcibly();
             } else {

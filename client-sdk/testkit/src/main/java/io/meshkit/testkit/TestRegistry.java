@@ -59,7 +59,7 @@ public final class TestRegistry implements AutoCloseable {
         }
     }
 
-    /** Returns a shared client with administrator rights, which is closed with the registry. */
+    /** Returns a shared client with administrator rights. Do not close it; the registry does. */
     public synchronized MeshKitClient client() {
         if (client == null) {
             client = newClient();

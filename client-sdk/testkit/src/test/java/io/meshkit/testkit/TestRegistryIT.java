@@ -40,11 +40,12 @@ class TestRegistryIT {
         first = registry;
         register(client, "a");
         assertThat(peers(registry.client())).isEqualTo(1);
+        registry.stop();
     }
 
     @Test
     @Order(2)
-    void nextTest_getsTheSameRegistry_empty(TestRegistry registry, MeshKitClient client) {
+    void nextTest_getsTheSameRegistry_runningAndEmpty(TestRegistry registry, MeshKitClient client) {
         assertThat(registry).isSameAs(first);
         assertThat(peers(client)).isZero();
     }
@@ -67,6 +68,15 @@ class TestRegistryIT {
                 .hasMessageContaining("start it first");
         registry.startAgain();
         assertThat(peers(client)).isEqualTo(1);
+    }
+
+    @Test
+    void commandAfterAnInterruptedOne_getsItsOwnResponse(TestRegistry registry) {
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(registry::stop).hasMessageContaining("interrupted");
+        assertThat(Thread.interrupted()).isTrue();
+
+        assertThatThrownBy(registry::reset).hasMessageContaining("start it first");
     }
 
     @Test
