@@ -48,6 +48,7 @@ final class JavaSurface {
                 && !type.getPackageName().equals("io.meshkit.api.internal")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal.tls")
+                && !type.getPackageName().equals("io.omnirelay.transport.internal.ports")
                 && !type.getPackageName().equals("io.omnirelay.transport.internal.connections")
                 && !type.getPackageName().startsWith("io.omnirelay.internal.")
                 && !type.isSynthetic()
