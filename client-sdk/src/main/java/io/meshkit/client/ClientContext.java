@@ -226,7 +226,7 @@ public record ClientContext(
         try {
             return TextFiles.read(file).strip();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the token file " + file + ": " + FileErrors.reason(e), e);
+            throw ClientErrors.unreadableToken(file, e);
         }
     }
 }

@@ -18,6 +18,15 @@ final class ClientErrors {
 
     private ClientErrors() {}
 
+    /** Has the code of any failed token supplier, because the request itself is valid. */
+    static RegistryException unreadableToken(Path file, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INTERNAL,
+                "cannot read the token file " + file + ": " + FileErrors.reason(cause),
+                "Check tokenFile in client.yaml, and that this process may read the file.",
+                cause);
+    }
+
     // Creating a client
 
     static RegistryException invalidContext(Path file, String problem) {

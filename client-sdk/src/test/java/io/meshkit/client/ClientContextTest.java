@@ -32,6 +32,18 @@ class ClientContextTest {
         assertThat(ClientContext.load(directory.resolve("client.yaml"))).isEqualTo(context());
     }
 
+    @Test
+    void call_withAnUnreadableTokenFile_pointsToTheFile() throws Exception {
+        Path token = directory.resolve("missing.token");
+        List<Endpoint> nowhere = List.of(new Endpoint("node-1", "127.0.0.1", 0, TestPorts.find()));
+        ClientContext context = new ClientContext("local", "", nowhere, TestTls.create(directory).ca(), null, null, token);
+        try (MeshKitClient client = context.toBuilder().build()) {
+            assertThatThrownBy(() -> client.peers().get("a"))
+                    .hasMessageContaining(token.toString())
+                    .hasMessageContaining("Check tokenFile in client.yaml");
+        }
+    }
+
     /** Without a stack trace, Java 17's launcher for source files fails instead of printing the error. */
     @Test
     void load_ofAMissingFolder_showsTheCaller() {
