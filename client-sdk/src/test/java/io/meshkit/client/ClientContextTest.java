@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.RegistryException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +41,7 @@ class ClientContextTest {
         try (MeshKitClient client = context.toBuilder().build()) {
             assertThatThrownBy(() -> client.peers().get("a"))
                     .hasMessageContaining(token.toString())
-                    .hasMessageContaining("Check tokenFile in client.yaml");
+                    .isInstanceOfSatisfying(RegistryException.class, error -> assertThat(error.detail().getHint()).startsWith("Check tokenFile"));
         }
     }
 
