@@ -85,7 +85,7 @@ final class UpgradeCommand implements Callable<Integer> {
     private static String describe(FinalizeUpgradeResponse response, boolean dryRun) {
         String level = "feature level " + response.getFeatureLevel();
         if (response.getFeatureLevel() == response.getFormerFeatureLevel()) {
-            return level + ": there is nothing to finalize";
+            return level + ": there is nothing to finalize, because the leader's version has no higher level";
         }
         return dryRun
                 ? "every member is ready for " + level + ", the quorum is at " + response.getFormerFeatureLevel()

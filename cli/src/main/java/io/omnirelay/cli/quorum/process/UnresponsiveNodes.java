@@ -26,8 +26,8 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
     private static final CommandHint SILENT_NODE_HINT = CommandHint.withoutCommand(
             "Check the node's host and the network. If its process is running, it may be starting or frozen.");
     private static final CommandHint STILL_STARTING_HINT =
-            CommandHint.withoutCommand("A node that is running but does not answer may be starting."
-                    + " If it has lost its data, it must first copy the data from the other members.");
+            CommandHint.withoutCommand("A node that is running but does not answer may be starting, or copying lost data from the other members."
+                    + " If its log shows neither, it may be frozen: kill it, and start it again.");
 
     public QuorumView explain(QuorumView view) {
         LostMembers lost = LostMembers.of(view);
