@@ -11,6 +11,7 @@ import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.quorum.NodeHashes.NodeHash;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,18 +35,6 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class HashCommand implements Callable<Integer> {
 
-    private record NodeHash(String node, GetStateHashResponse hash) {
-        long revision() {
-            return hash.getReadInfo().getRevision();
-        }
-
-        boolean contradicts(NodeHash other) {
-            return revision() == other.revision()
-                    && !(hash.getChainHash().equals(other.hash.getChainHash())
-                            && hash.getContentHash().equals(other.hash.getContentHash()));
-        }
-    }
-
     private static final Table<NodeHash> TABLE = Table.<NodeHash>builder()
             .text("NODE", NodeHash::node)
             .number("REVISION", NodeHash::revision)
@@ -62,40 +51,37 @@ final class HashCommand implements Callable<Integer> {
         Streams streams = quorum.streams();
         Format format = quorum.global().format();
         try (Session session = quorum.session().withCurrentMembers()) {
-            if (quorum.global().node() != null && format != Format.TABLE) {
-                GetStateHashResponse hash = fetchHash(session, session.hashSettings());
+            GetStateHashRequest request = session.withReadOptions(GetStateHashRequest.getDefaultInstance());
+            String onlyNode = quorum.global().node();
+            if (onlyNode != null && format != Format.TABLE) {
+                GetStateHashResponse hash = session.client().call(QuorumServiceGrpc.getGetStateHashMethod(), request, session.hashSettings());
                 streams.out().print(format == Format.JSON ? Json.indented(hash) + "\n" : Json.yamlWithDefaults(hash));
                 return 0;
             }
-            List<NodeHash> hashes = new ArrayList<>();
-            for (Endpoint endpoint : session.client().endpoints()) {
-                if (quorum.global().node() == null
-                        || endpoint.node().equals(quorum.global().node())) {
-                    CallSettings settings = session.hashSettings().withNode(endpoint.node());
-                    hashes.add(new NodeHash(endpoint.node(), fetchHash(session, settings)));
-                }
+            List<String> members = session.client().endpoints().stream().map(Endpoint::node).toList();
+            if (onlyNode != null && !members.contains(onlyNode)) {
+                throw QuorumErrors.nodeOptionNotMember(onlyNode, members);
             }
-            if (hashes.isEmpty()) {
-                throw QuorumErrors.nodeOptionNotMember(
-                        quorum.global().node(),
-                        session.client().endpoints().stream()
-                                .map(Endpoint::node)
-                                .toList());
+            NodeHashes result = NodeHashes.fetch(
+                    onlyNode == null ? members : List.of(onlyNode),
+                    node -> session.client().callAsync(QuorumServiceGrpc.getGetStateHashMethod(), request, session.hashSettings().withNode(node)));
+            // With --json, the output is a single document: either the hashes or the error.
+            if (result.diverged() || result.failures().isEmpty() || (format == Format.TABLE && !result.hashes().isEmpty())) {
+                show(result, format, streams);
             }
-            return show(hashes, format, streams);
+            if (result.diverged()) {
+                return ErrorCode.CORRUPTION.exitCode();
+            }
+            if (!result.failures().isEmpty()) {
+                throw result.failures().getFirst();
+            }
+            return 0;
         }
     }
 
-    private static GetStateHashResponse fetchHash(Session session, CallSettings settings) {
-        return session.client()
-                .call(
-                        QuorumServiceGrpc.getGetStateHashMethod(),
-                        session.withReadOptions(GetStateHashRequest.getDefaultInstance()),
-                        settings);
-    }
-
-    private static int show(List<NodeHash> hashes, Format format, Streams streams) {
-        boolean diverged = hashes.stream().anyMatch(nodeHash -> hashes.stream().anyMatch(nodeHash::contradicts));
+    private static void show(NodeHashes result, Format format, Streams streams) {
+        List<NodeHash> hashes = result.hashes();
+        boolean diverged = result.diverged();
         if (format == Format.TABLE) {
             Table<NodeHash>.Printer printer = TABLE.printer(streams);
             hashes.forEach(printer::add);
@@ -117,6 +103,8 @@ final class HashCommand implements Callable<Integer> {
             streams.out()
                     .print(Json.format(format, Mapping.of("diverged", diverged).with("nodes", nodes)));
         }
-        return diverged ? ErrorCode.CORRUPTION.exitCode() : 0;
+        if (!result.atSameRevision()) {
+            streams.err().println("warning: nodes at different revisions were not compared. Retry when there are fewer writes.");
+        }
     }
 }
