@@ -215,7 +215,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The last rebalancing plan of {{ $value }} namespaces of {{ $labels.job }} has failed
+          summary: Shards are unserved or a plan has failed in {{ $value }} namespaces of {{ $labels.job }}
           runbook_url: docs/alerts.md#meshkitrebalancefailed
 
   - name: meshkit-transport

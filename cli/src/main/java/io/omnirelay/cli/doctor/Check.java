@@ -16,6 +16,7 @@ public enum Check {
     REPLICATION("Only a region that follows the primary can take over from it."),
     FAILOVER("A cluster whose failover mode is automatic is expected to fail over without an operator."),
     EXPIRY("When many leases lapse at once, the registry delays their expiry, so dead peers may get calls."),
+    SHARDS("The work of a shard is done only while a worker holds it."),
     RESTORE("Until a restore has finished, the registry refuses all other calls."),
     ACCESS("The registry needs at least one administrator with a valid credential."),
     ISOLATION("A limited credential must not get the traffic, the shards or the locks of other teams."),

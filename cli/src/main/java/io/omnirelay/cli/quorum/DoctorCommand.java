@@ -9,7 +9,9 @@ import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.ListRebalanceStatusRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.RebalanceServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.CurrentMembers;
@@ -28,6 +30,7 @@ import io.omnirelay.cli.doctor.IsolationChecks;
 import io.omnirelay.cli.doctor.IssuerChecks;
 import io.omnirelay.cli.doctor.JavaChecks;
 import io.omnirelay.cli.doctor.Report;
+import io.omnirelay.cli.doctor.ShardChecks;
 import io.omnirelay.cli.ops.CommandHint;
 import io.omnirelay.cli.ops.members.Addresses;
 import io.omnirelay.cli.ops.members.LostMembers;
@@ -200,6 +203,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 checkIsolation(session);
                 checkFailover(session);
                 checkExpiry(session);
+                checkShards(session);
             }
             return view.isServing();
         }
@@ -276,6 +280,17 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.add(ExpiryChecks.check(session.client().leases().summary()));
         } catch (RegistryException e) {
             findings.add(Check.EXPIRY.unknown("quorum", e.detail().getMessage()));
+        }
+    }
+
+    private void checkShards(Session session) {
+        try {
+            findings.addAll(ShardChecks.check(session.call(
+                            RebalanceServiceGrpc.getListRebalanceStatusMethod(),
+                            ListRebalanceStatusRequest.getDefaultInstance())
+                    .getStatusesList()));
+        } catch (RegistryException e) {
+            findings.add(Check.SHARDS.unknown("quorum", e.detail().getMessage()));
         }
     }
 

@@ -146,6 +146,45 @@ class RebalancingTest {
     }
 
     @Test
+    void shardsThatTheirOwnerDoesNotHoldFailTheNamespace() {
+        fleet.shards(16).start("a", "b");
+        fleet.processes.get("b").stuck = true;
+        fleet.settleFor(5_000);
+        assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_FAILED);
+        assertThat(fleet.status.getDetail()).contains("8 shards are unserved").endsWith("worker b");
+
+        fleet.processes.get("b").stuck = false;
+        fleet.settle();
+        assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_STEADY);
+    }
+
+    @Test
+    void workerInACrashLoopGetsShardsOnlyAtTheNormalPace() {
+        fleet.shards(16).start("a").settleFor(WHILE);
+        fleet.start("b1").settleFor(3_000);
+        assertThat(fleet.owned()).containsEntry("b1", 8);
+
+        fleet.start("b2").die("b1");
+        fleet.settleFor(20_000);
+        assertThat(fleet.owned()).containsOnlyKeys("a");
+        fleet.settleFor(20_000);
+        assertThat(fleet.owned()).containsEntry("b2", 1);
+
+        fleet.die("b2");
+        fleet.settleFor(5 * WHILE).start("c").settleFor(3_000);
+        assertThat(fleet.owned()).containsEntry("c", 8);
+    }
+
+    @Test
+    void replacementOfAWorkerThatStoppedCleanlyGetsItsShareWithinSeconds() {
+        fleet.shards(16).start("a").settleFor(WHILE);
+        fleet.start("b1").settleFor(3_000).leave("b1");
+        registry.mutate(Make.leave("b1", 0));
+        fleet.settle().start("b2").settleFor(3_000);
+        assertThat(fleet.owned()).containsEntry("b2", 8);
+    }
+
+    @Test
     void policyThatSetsThePaceAndTheSizeOfPlansAlsoHoldsForNewWorkers() {
         policy(RebalancePolicy.newBuilder().setCooldown(Times.duration(30_000)).setPlanPercentMax(10));
         fleet.shards(100).start("a", "b", "c", "d").settleFor(WHILE);

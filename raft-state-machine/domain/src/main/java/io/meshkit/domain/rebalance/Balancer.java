@@ -4,6 +4,7 @@ import io.meshkit.domain.placement.Locality;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePolicy;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -56,7 +57,18 @@ final class Balancer {
      */
     @Nullable
     Node assign(ShardLoad shard) {
-        Choice best = bestTarget(shard, -1, Double.MAX_VALUE);
+        return assign(shard, List.of());
+    }
+
+    /** Like {@link #assign(ShardLoad)}, but chooses among the given nodes if one of them can accept the shard. */
+    @Nullable
+    Node assign(ShardLoad shard, Collection<String> firstChoiceIds) {
+        TreeSet<Integer> firstChoices = new TreeSet<>();
+        firstChoiceIds.forEach(id -> addIfAccepting(firstChoices, id));
+        Choice best = bestTarget(shard, firstChoices, -1, Double.MAX_VALUE);
+        if (best == null) {
+            best = bestTarget(shard, -1, Double.MAX_VALUE);
+        }
         if (best == null) {
             return null;
         }
@@ -183,9 +195,13 @@ final class Balancer {
 
     /** Returns the best node whose relative load would stay below the limit, or null. Skips the source (-1: none). */
     private @Nullable Choice bestTarget(ShardLoad shard, int sourceIndex, double loadLimit) {
+        return bestTarget(shard, candidates(shard), sourceIndex, loadLimit);
+    }
+
+    private @Nullable Choice bestTarget(ShardLoad shard, Iterable<Integer> targets, int sourceIndex, double loadLimit) {
         Choice best = null;
         boolean bestWithinTolerance = false;
-        for (int nodeIndex : candidates(shard)) {
+        for (int nodeIndex : targets) {
             double relativeLoadAfter = (distribution.load(nodeIndex) + shard.load())
                     / distribution.nodes().get(nodeIndex).weight();
             if (nodeIndex == sourceIndex

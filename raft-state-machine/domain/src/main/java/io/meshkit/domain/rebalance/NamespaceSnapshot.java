@@ -15,19 +15,25 @@ import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.domain.workers.WorkerKind;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.DownReason;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerHealth;
+import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.SimulatedLoad;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +65,10 @@ final class NamespaceSnapshot {
     private final TreeMap<String, Node> nodes = new TreeMap<>();
     /** Caches, by node id, whether a node must give up leading its shards. */
     private final TreeMap<String, Boolean> leaderLeaving = new TreeMap<>();
+
+    private final TreeMap<String, Integer> unservedByOwner = new TreeMap<>();
+    /** When each worker registered, Unix ms, by node id. */
+    private final TreeMap<String, Long> workerSinceMs = new TreeMap<>();
 
     private long newestWorkerMs;
 
@@ -128,6 +138,30 @@ final class NamespaceSnapshot {
         return newestWorkerMs;
     }
 
+    /** Counts, by owner, the active shards that are assigned to an eligible worker and have no holder. */
+    NavigableMap<String, Integer> unservedByOwner() {
+        return unservedByOwner;
+    }
+
+    /** Returns the workers that registered before the given time and hold a shard. */
+    Set<String> holdersRegisteredBefore(long timeMs) {
+        return shards.stream()
+                .map(ShardLoad::holder)
+                .filter(holder -> workerSinceMs.getOrDefault(holder, Long.MAX_VALUE) < timeMs)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns true if the node's worker is gone although its peer has not deregistered, as after a crash. */
+    boolean hasWorkerFailed(String nodeId) {
+        if (!owners.ownersAreWorkers() || workerSinceMs.containsKey(nodeId)) {
+            return false;
+        }
+        Peer peer = PEER.get(view, PEER.ref(nodeId));
+        return peer != null
+                && (peer.getStatus() != PeerStatus.PEER_STATUS_LEFT
+                        || peer.getDown().getReason() == DownReason.DOWN_REASON_LEASE_EXPIRED);
+    }
+
     /** Returns true if the shard has no owner, or one that must give it up. */
     boolean needsOwner(ShardLoad shardLoad) {
         return shardLoad.owner().isEmpty()
@@ -183,7 +217,14 @@ final class NamespaceSnapshot {
                 expiredHolderShardIds.add(shard.getShardId());
             }
             memory.hold(SHARD_BYTES + shard.getShardId().length());
-            shards.add(ShardLoad.of(shard, isHeld, this::shared));
+            ShardLoad shardLoad = ShardLoad.of(shard, isHeld, this::shared);
+            shards.add(shardLoad);
+            if (!isHeld
+                    && owners.ownersAreWorkers()
+                    && shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE
+                    && !needsOwner(shardLoad)) {
+                unservedByOwner.merge(shardLoad.owner(), 1, Integer::sum);
+            }
         });
     }
 
@@ -196,8 +237,9 @@ final class NamespaceSnapshot {
 
     private void readWorkers() {
         WorkerKind.WORKER.forEach(view, WorkerKind.namespacePrefix(namespace), Integer.MAX_VALUE, worker -> {
-            newestWorkerMs =
-                    Math.max(newestWorkerMs, Times.unixMs(worker.getLease().getGrantedAt()));
+            long sinceMs = Times.unixMs(worker.getLease().getGrantedAt());
+            workerSinceMs.put(worker.getNodeId(), sinceMs);
+            newestWorkerMs = Math.max(newestWorkerMs, sinceMs);
             Peer peer = PEER.get(view, PEER.ref(worker.getNodeId()));
             double weight = worker.getWeight() == 0 ? 1 : worker.getWeight();
             addNode(worker.getNodeId(), peer, weight, worker.getCapacity(), true);

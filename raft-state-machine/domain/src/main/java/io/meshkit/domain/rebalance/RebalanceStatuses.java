@@ -13,6 +13,7 @@ import io.meshkit.v1.RebalanceState;
 import io.meshkit.v1.RebalanceStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +96,22 @@ public final class RebalanceStatuses {
         status.setImbalancePercent(Math.round(balancer.distribution().imbalance() * 1000) / 10.0)
                 .addAllLoads(snapshot.loads(balancer.distribution()));
         summarize(status, snapshot, balancer, latestPlan, evictedShardCount, nowMs);
+        reportUnserved(status, snapshot.unservedByOwner());
         return status.build();
+    }
+
+    /** Each handover leaves a shard unserved for a moment, so this is a failure only while no shards are moving. */
+    private static void reportUnserved(RebalanceStatus.Builder status, NavigableMap<String, Integer> unservedByOwner) {
+        if (unservedByOwner.isEmpty()) {
+            return;
+        }
+        int count = unservedByOwner.values().stream().mapToInt(Integer::intValue).sum();
+        boolean isMoving = status.getState() == RebalanceState.REBALANCE_STATE_EXECUTING || status.getMovingShards() > 0;
+        setSummary(
+                status,
+                isMoving ? status.getState() : RebalanceState.REBALANCE_STATE_FAILED,
+                count + " shards are unserved; if this lasts, check the log of worker " + unservedByOwner.firstKey()
+                        + (status.getDetail().isEmpty() ? "" : "; " + status.getDetail()));
     }
 
     private static void summarize(

@@ -23,6 +23,9 @@ import io.meshkit.v1.RebalanceStatus;
 import io.meshkit.v1.Shard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Decides which rebalancing commands the Raft leader should propose next for one namespace. In order of priority, it
@@ -31,13 +34,16 @@ import java.util.List;
  *
  * <p>A new plan waits for the policy's settle time (how long the load must stay uneven), its cooldown after the
  * previous plan, and its maintenance windows. If a worker process has just joined, it waits less, so that the worker
- * soon gets shards. The class only reads the state; the leader calls it whenever that changes or a timer is due.
+ * soon gets shards, unless a worker has failed soon after a plan gave it shards: the new one may then be the next start
+ * of a crash loop. The class only reads the state; the leader calls it whenever that changes or a timer is due.
  */
 public final class Rebalancing {
     /** How long to wait for more workers after one registers, before assigning new shards or planning moves. */
     private static final long WORKER_WAIT_MS = 2_000;
     /** A plan for a new worker may move this many shards, even if that is more than the default share. */
     private static final int NEW_WORKER_MOVES = 64;
+    /** For this long after a plan's creation, the failure of one of its targets suggests a crash loop. */
+    private static final long CRASH_LOOP_MS = 300_000;
 
     private final StoreView view;
     private final NamespaceSnapshot snapshot;
@@ -74,7 +80,7 @@ public final class Rebalancing {
         Balancer balancer = snapshot.balancer();
         List<RebalancePlan> plans = Plans.list(view, snapshot.namespace());
         RebalanceStatus status = RebalanceStatuses.compute(snapshot, balancer, plans, nowMs);
-        List<Message> assignments = buildAssignments(balancer);
+        List<Message> assignments = buildAssignments(balancer, plans);
         if (!assignments.isEmpty()) {
             return new NextAction(assignments, status, unevenSinceMs, nowMs);
         }
@@ -130,7 +136,19 @@ public final class Rebalancing {
                         <= snapshot.policy().settleMs() + snapshot.policy().cooldownMs()
                 && (plans.isEmpty()
                         || snapshot.newestWorkerMs()
-                                > Times.unixMs(plans.getLast().getCreatedAt()));
+                                > Times.unixMs(plans.getLast().getCreatedAt()))
+                && planWithFailedTarget(plans).isEmpty();
+    }
+
+    /** Returns the newest recent plan that moved shards to a worker which has failed since. */
+    private Optional<RebalancePlan> planWithFailedTarget(List<RebalancePlan> plans) {
+        return plans.reversed().stream()
+                .filter(plan -> nowMs - Times.unixMs(plan.getCreatedAt()) < CRASH_LOOP_MS)
+                .filter(plan -> plan.getMovesList().stream()
+                        .map(RebalanceMove::getToNodeId)
+                        .distinct()
+                        .anyMatch(snapshot::hasWorkerFailed))
+                .findFirst();
     }
 
     private long cooldownEndMs(List<RebalancePlan> plans) {
@@ -206,7 +224,10 @@ public final class Rebalancing {
      * Returns the commands that reassign shards without an eligible owner. They also clear a shard's holder (the worker
      * that is working on it) if its lease has expired, and its leader if that peer is departing.
      */
-    private List<Message> buildAssignments(Balancer balancer) {
+    private List<Message> buildAssignments(Balancer balancer, List<RebalancePlan> plans) {
+        Set<String> provenWorkers = planWithFailedTarget(plans)
+                .map(plan -> snapshot.holdersRegisteredBefore(Times.unixMs(plan.getCreatedAt())))
+                .orElseGet(TreeSet::new);
         List<MoveShardsRequest.Builder> requests = new ArrayList<>();
         long workersReadyMs = snapshot.newestWorkerMs() + WORKER_WAIT_MS;
         for (ShardLoad shardLoad : snapshot.shards()) {
@@ -217,7 +238,7 @@ public final class Rebalancing {
                     recheckAtMs = Math.min(recheckAtMs, workersReadyMs);
                     continue;
                 }
-                owner = nextOwner(balancer, shardLoad);
+                owner = nextOwner(balancer, shardLoad, provenWorkers);
             }
             if (!owner.equals(shardLoad.owner())
                     || snapshot.hasExpiredHolder(shardLoad)
@@ -239,11 +260,14 @@ public final class Rebalancing {
     /**
      * Chooses a new owner. If no node is available, the current owner stays, unless it is gone or quarantined. In
      * manual mode, a shard is reassigned only if its owner is draining with a handover.
+     *
+     * @param provenWorkers the workers to prefer for the shards of a failed worker
      */
-    private String nextOwner(Balancer balancer, ShardLoad shardLoad) {
+    private String nextOwner(Balancer balancer, ShardLoad shardLoad, Set<String> provenWorkers) {
         Peer peer = shardLoad.owner().isEmpty() ? null : PEER.get(view, PEER.ref(shardLoad.owner()));
         boolean mayReassign = !snapshot.policy().isManual() || (peer != null && peer.getHandsOver());
-        Node node = mayReassign ? balancer.assign(shardLoad) : null;
+        boolean isOrphan = peer != null && snapshot.hasWorkerFailed(peer.getId());
+        Node node = mayReassign ? balancer.assign(shardLoad, isOrphan ? provenWorkers : List.of()) : null;
         if (node != null) {
             return node.id();
         }
