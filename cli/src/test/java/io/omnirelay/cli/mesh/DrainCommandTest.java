@@ -11,9 +11,14 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.ListShardsResponse;
+import io.meshkit.v1.ListWorkersResponse;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardStatus;
+import io.meshkit.v1.Worker;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
 import java.io.BufferedReader;
@@ -175,6 +180,44 @@ class DrainCommandTest {
         assertThat(went.exitCode()).as(went.err()).isZero();
         assertThat(Files.readAllLines(seen)).containsExactly("w-1", "w-2", "w-2", "w-3");
         assertThat(fleet.state("w-2")).isEqualTo("ACTIVE");
+    }
+
+    @Test
+    void fleet_whoseKilledPeerStillHasALease_stops() {
+        fleet.kill();
+        Cli.Result result = drain("-l", "zone=b", "--exec", "true", "--yes", "--timeout", "5s");
+        assertThat(result.exitCode()).isEqualTo(6);
+        assertThat(result.err()).contains("w-4 is not back yet");
+        assertThat(fleet.state("w-4")).isEqualTo("DRAINED");
+    }
+
+    @Test
+    void fleet_whosePeersReturnWithNewIds_restartsEachOnce() {
+        fleet.replaceWhen(id -> Files.exists(directory.resolve(id)));
+        String restart = "touch " + directory + "/$OMNIRELAY_PEER";
+        Cli.Result failed = drain("-l", "zone=a", "--exec", "[ $OMNIRELAY_PEER != w-2 ] && " + restart, "--yes");
+        assertThat(failed.err()).contains("back in service: w-1 as new-w-1").contains("--run 1");
+
+        Cli.Result resumed = drain("-l", "zone=a", "--exec", restart, "--yes", "--run", "1", "-o", "name");
+        assertThat(resumed.exitCode()).as(resumed.err()).isZero();
+        assertThat(resumed.out().lines()).containsExactly("new-w-2", "new-w-3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"w-1,6,0", "w-4,0,1"})
+    void fleet_withAnUnservedShard_drainsOnlyItsOwner(String owner, int exitCode, int drains) {
+        ListWorkersResponse workers = ListWorkersResponse.newBuilder()
+                .addWorkers(Worker.newBuilder().setNamespace("orders").setNodeId("w-1"))
+                .addWorkers(Worker.newBuilder().setNamespace("orders").setNodeId("w-4"))
+                .build();
+        ListShardsResponse unserved = ListShardsResponse.newBuilder()
+                .addShards(Shard.newBuilder().setOwnerNodeId(owner).setStatus(ShardStatus.SHARD_STATUS_ACTIVE))
+                .build();
+        registry.on("ListWorkers", q -> workers);
+        registry.on("ListShards", q -> registry.requests("DrainPeer").isEmpty() ? unserved : ListShardsResponse.getDefaultInstance());
+        Cli.Result result = drain("-l", "zone=b", "--exec", "true", "--yes", "--timeout", exitCode == 0 ? "1m" : "5s");
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
+        assertThat(registry.requests("DrainPeer")).hasSize(drains);
     }
 
     @Test

@@ -1,25 +1,32 @@
 package io.omnirelay.cli.mesh;
 
+import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
+import io.meshkit.v1.LeaseState;
+import io.meshkit.v1.LeaseStatus;
 import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.ListAuditResponse;
+import io.meshkit.v1.ListLeasesResponse;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListPeersResponse;
 import io.meshkit.v1.ListRebalanceStatusResponse;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
+import io.meshkit.v1.ListWorkersResponse;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerLease;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RebalanceStatus;
 import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.ResumePeerRequest;
 import io.meshkit.v1.Shard;
 import io.omnirelay.cli.FakeRegistry;
@@ -27,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Peers of a fake registry that hand over a shard whenever somebody looks. */
 final class DrainingFleet {
@@ -38,6 +46,9 @@ final class DrainingFleet {
     private int outMost;
 
     private boolean stuck;
+    private boolean isRenewing = true;
+    private long remainingMs = 5_000;
+    private Predicate<String> isReplaced = id -> false;
 
     DrainingFleet(FakeRegistry registry) {
         registry.on("ListPeers", q -> list((ListPeersRequest) q));
@@ -50,6 +61,8 @@ final class DrainingFleet {
                 q -> ListRebalanceStatusResponse.newBuilder()
                         .addStatuses(RebalanceStatus.newBuilder().setDetail("no node can take them"))
                         .build());
+        registry.on("ListWorkers", q -> ListWorkersResponse.getDefaultInstance());
+        registry.on("ListLeases", q -> lease());
         registry.on("ListAuditHeads", q -> journal((ListAuditHeadsRequest) q));
     }
 
@@ -59,6 +72,8 @@ final class DrainingFleet {
                 Peer.newBuilder()
                         .setId(id)
                         .setZone(zone)
+                        .setMeta(RecordMeta.newBuilder().setCreateRevision(journal.isEmpty() ? 0 : journal.size() + 1))
+                        .setLease(PeerLease.newBuilder().setId(1))
                         .setStatus(PeerStatus.PEER_STATUS_ALIVE)
                         .setAdminState(state)
                         .build());
@@ -70,6 +85,25 @@ final class DrainingFleet {
     synchronized DrainingFleet stuck() {
         stuck = true;
         return this;
+    }
+
+    /** Stops the keep-alives, but leaves the peers ALIVE. */
+    synchronized void kill() {
+        isRenewing = false;
+    }
+
+    /** Deletes each peer once it meets the condition, and registers one with a new id. */
+    synchronized void replaceWhen(Predicate<String> condition) {
+        isReplaced = condition;
+    }
+
+    private synchronized ListLeasesResponse lease() {
+        remainingMs += isRenewing ? 1 : -1;
+        return ListLeasesResponse.newBuilder()
+                .addLeases(LeaseStatus.newBuilder()
+                        .setState(LeaseState.LEASE_STATE_ALIVE)
+                        .setRemaining(Durations.fromMillis(remainingMs)))
+                .build();
     }
 
     synchronized String state(String id) {
@@ -91,6 +125,12 @@ final class DrainingFleet {
     }
 
     private synchronized GetPeerResponse get(String id) {
+        if (peers.containsKey(id) && isReplaced.test(id)) {
+            with("new-" + id, peers.remove(id).getZone(), PeerAdminState.PEER_ADMIN_STATE_ACTIVE, 0);
+        }
+        if (!peers.containsKey(id)) {
+            throw RegistryException.of(ErrorCode.NOT_FOUND, "peer " + id + " does not exist", "List the peers.");
+        }
         handOver(id);
         return GetPeerResponse.newBuilder().setPeer(peers.get(id)).build();
     }

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.ops.drain;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.ServiceRules;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditOutcome;
 import io.meshkit.v1.AuditServiceGrpc;
@@ -27,12 +28,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +67,12 @@ public final class FleetDrain {
     private final PeerDrain peerDrain;
     private final @Nullable OperatorScript script;
 
+    /** For each restarted peer, the id under which it came back. A worker's default id changes with each start. */
+    private final Map<String, String> successorIds = new HashMap<>();
+
+    private FleetSelector selector = FleetSelector.parse("");
+    private Set<String> idsBeforeMaintenance = Set.of();
+
     /** The revision of this run's first drain, which identifies the run; 0 until then. */
     private volatile long startRevision;
 
@@ -82,7 +91,8 @@ public final class FleetDrain {
 
     /** Returns the ids of the peers that match the selector and still have to be drained. */
     public List<String> select(String selector) {
-        List<Peer> selectedPeers = FleetSelector.parse(selector).peers(session);
+        this.selector = FleetSelector.parse(selector);
+        List<Peer> selectedPeers = this.selector.peers(session);
         if (selectedPeers.isEmpty()) {
             throw DrainErrors.noPeerMatches(selector);
         }
@@ -116,7 +126,7 @@ public final class FleetDrain {
         }
         return poller.isStopped()
                 ? Optional.empty()
-                : Optional.of(peers.stream().map(peerDrain::get).toList());
+                : Optional.of(peers.stream().flatMap(peer -> peerDrain.find(successorIds.getOrDefault(peer, peer)).stream()).toList());
     }
 
     /** Omits deregistered peers, which have no process that could hand over shards. */
@@ -129,7 +139,7 @@ public final class FleetDrain {
 
     /**
      * Returns the ids of the peers that still need a restart. Skips peers that this run has already returned to
-     * service, and peers that someone else took out of service.
+     * service, peers that have registered since it began, and peers that someone else took out of service.
      */
     private List<String> pendingIds(List<Peer> selectedPeers) {
         Set<String> drainedIds = startRevision == 0 ? Set.of() : peersChangedBy("DrainPeer");
@@ -139,7 +149,8 @@ public final class FleetDrain {
         for (Peer peer : selectedPeers) {
             boolean isInService = peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE
                     && peer.getStatus() != PeerStatus.PEER_STATUS_LEFT;
-            if (!resumedIds.contains(peer.getId())) {
+            boolean isNew = startRevision > 0 && peer.getMeta().getCreateRevision() > startRevision;
+            if (!isNew && !resumedIds.contains(peer.getId())) {
                 (isInService || drainedIds.contains(peer.getId()) ? idsToDrain : skippedIds).add(peer.getId());
             }
         }
@@ -180,14 +191,21 @@ public final class FleetDrain {
     }
 
     private void drainInBatches(List<String> peers) {
+        ServedShards servedShards = new ServedShards(session, poller, peers);
         for (int from = 0; from < peers.size() && !poller.isStopped(); from += plan.batch()) {
             List<String> batch = peers.subList(from, Math.min(peers.size(), from + plan.batch()));
+            if (!servedShards.await(batch)) {
+                return;
+            }
             batch.forEach(this::beginDrain);
-            if (peerDrain.await(batch)) {
+            if (peerDrain.await(batch) && servedShards.await(batch)) {
                 printStatus("drained: " + String.join(", ", batch));
-                resumePeers(batch, runMaintenance(batch));
+                List<Peer> drainedPeers = batch.stream().map(peerDrain::get).toList();
+                idsBeforeMaintenance = selector.peers(session).stream().map(Peer::getId).collect(Collectors.toSet());
+                resumePeers(drainedPeers, runMaintenance(batch));
             }
         }
+        servedShards.await(List.of());
     }
 
     /** Runs {@code --exec} or prompts the operator. Returns the failure reason for each peer that must stay drained. */
@@ -212,14 +230,17 @@ public final class FleetDrain {
         }
     }
 
-    private void resumePeers(List<String> batch, Map<String, String> failures) {
-        for (String peer : batch) {
-            if (!failures.containsKey(peer) && poller.await(() -> checkAlive(peer))) {
-                session.call(
-                        PeerServiceGrpc.getResumePeerMethod(),
-                        ResumePeerRequest.newBuilder().setId(peer).build(),
-                        options);
-                printStatus("back in service: " + peer);
+    private void resumePeers(List<Peer> batch, Map<String, String> failures) {
+        List<Peer> waiting = new ArrayList<>(batch);
+        waiting.removeIf(peer -> failures.containsKey(peer.getId()));
+        LeaseRenewals renewals = new LeaseRenewals(session);
+        while (!waiting.isEmpty() && poller.await(() -> checkAnyIsBack(waiting, renewals))) {
+            for (Peer peer : List.copyOf(waiting)) {
+                String successor = successorIds.get(peer.getId());
+                if (successor != null) {
+                    resume(peer.getId(), successor);
+                    waiting.remove(peer);
+                }
             }
         }
         if (!failures.isEmpty() && !poller.isStopped()) {
@@ -227,15 +248,46 @@ public final class FleetDrain {
         }
     }
 
-    /**
-     * Returns empty once the peer is alive again. If it were resumed earlier, it would get shards that no process works
-     * on.
-     */
-    private Optional<UnmetCondition> checkAlive(String peer) {
-        String message = peer + " is not back yet: it is not renewing its lease";
-        return peerDrain.get(peer).getStatus() == PeerStatus.PEER_STATUS_ALIVE
-                ? Optional.empty()
-                : Optional.of(new UnmetCondition(message, message));
+    private void resume(String peer, String successor) {
+        // A replaced peer that still has a record is resumed too, so that --run knows that it is done.
+        if (peerDrain.find(peer).isPresent()) {
+            session.call(
+                    PeerServiceGrpc.getResumePeerMethod(),
+                    ResumePeerRequest.newBuilder().setId(peer).build(),
+                    options);
+        }
+        printStatus("back in service: " + peer + (successor.equals(peer) ? "" : " as " + successor));
+    }
+
+    /** Returns empty once one of the peers is running again, and records its successor. */
+    private Optional<UnmetCondition> checkAnyIsBack(List<Peer> waiting, LeaseRenewals renewals) {
+        for (Peer peer : waiting) {
+            Optional<Peer> successor = possibleSuccessors(peer).filter(renewals::isRenewing).findFirst();
+            if (successor.isPresent()) {
+                successorIds.put(peer.getId(), successor.get().getId());
+                return Optional.empty();
+            }
+        }
+        String message = waiting.getFirst().getId() + " is not back yet: waiting for it or a replacement to renew its lease";
+        return Optional.of(new UnmetCondition(message, message));
+    }
+
+    /** Returns the peer itself or, once it has left, the peers of its kind that have registered since its drain. */
+    private Stream<Peer> possibleSuccessors(Peer drained) {
+        Optional<Peer> current = peerDrain.find(drained.getId()).filter(peer -> peer.getStatus() != PeerStatus.PEER_STATUS_LEFT);
+        if (current.isPresent()) {
+            return current.stream();
+        }
+        return selector.peers(session).stream()
+                .filter(peer -> peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE
+                        && kind(peer).equals(kind(drained))
+                        && !idsBeforeMaintenance.contains(peer.getId())
+                        && !successorIds.containsValue(peer.getId()));
+    }
+
+    /** All workers have the same role, so the namespace label is needed to tell applications apart. */
+    private static List<String> kind(Peer peer) {
+        return List.of(peer.getRole(), peer.getMeta().getLabelsOrDefault(ServiceRules.NAMESPACE_LABEL, ""));
     }
 
     private void stop() {

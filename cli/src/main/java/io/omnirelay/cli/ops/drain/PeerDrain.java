@@ -105,6 +105,18 @@ public final class PeerDrain {
                 .getPeer();
     }
 
+    /** Returns the peer, or empty if it has been deleted. */
+    Optional<Peer> find(String id) {
+        try {
+            return Optional.of(get(id));
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
     /**
      * Waits until all the peers are drained.
      *
