@@ -8,6 +8,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.CreateRebalancePlanRequest;
+import io.meshkit.v1.GetRebalancePlanRequest;
 import io.meshkit.v1.GetRebalancePlanResponse;
 import io.meshkit.v1.ListRebalancePlansResponse;
 import io.meshkit.v1.ListRebalanceStatusResponse;
@@ -256,8 +257,12 @@ class RebalanceCommandTest {
                                 RebalanceMove.State.DONE,
                                 RebalanceMove.State.FAILED))
                         .build());
+        open(PENDING);
+        out("mesh shards rebalance show orders");
+        assertThat(((GetRebalancePlanRequest) registry.requests("GetRebalancePlan").getFirst()).getId())
+                .isEqualTo("orders.12");
         assertThat(out("mesh shards rebalance show orders.12"))
-                .contains("2/2")
+                .contains("1/2")
                 .contains("w-1 did not let go within 1m")
                 .contains("load=2.5 locality=-0.13");
     }

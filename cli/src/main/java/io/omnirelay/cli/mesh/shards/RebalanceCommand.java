@@ -287,11 +287,15 @@ public final class RebalanceCommand {
     }
 
     @Command(description = "Shows a plan: its moves with their reasons, and what each node has before and after.")
-    int show(@Parameters(paramLabel = "PLAN", description = "The plan's id.") String plan) {
+    int show(@Parameters(paramLabel = "PLAN", description = "The plan's id, or a namespace for its newest plan.") String plan) {
+        String id;
+        try (Session session = shards.mesh.session()) {
+            id = PlanSelector.openOrNewest(session, plan);
+        }
         Streams streams = shards.mesh.streams();
         return shards.mesh.view(
                 RebalanceServiceGrpc.getGetRebalancePlanMethod(),
-                GetRebalancePlanRequest.newBuilder().setId(plan).build(),
+                GetRebalancePlanRequest.newBuilder().setId(id).build(),
                 response -> {
                     RebalanceTexts.PLANS.print(List.of(response.getRebalancePlan()), streams);
                     if (streams.rows() != Rows.NAMES) {

@@ -116,7 +116,7 @@ public final class RebalanceTexts {
     }
 
     private static String formatProgress(RebalancePlan plan) {
-        return countFinished(plan) + "/" + plan.getMovesCount();
+        return countMoves(plan, RebalanceMove.State.DONE) + "/" + plan.getMovesCount();
     }
 
     private static String detailOrReason(RebalanceMove move) {
