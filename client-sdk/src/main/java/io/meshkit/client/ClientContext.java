@@ -11,7 +11,6 @@ import io.omnirelay.transport.internal.formats.TextLimits;
 import io.omnirelay.transport.internal.formats.YamlReader;
 import io.omnirelay.transport.internal.formats.YamlWriter;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.api.RegistryException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,11 +36,14 @@ class ClientContextTest {
     void call_withAnUnreadableTokenFile_pointsToTheFile() throws Exception {
         Path token = directory.resolve("missing.token");
         List<Endpoint> nowhere = List.of(new Endpoint("node-1", "127.0.0.1", 0, TestPorts.find()));
-        ClientContext context = new ClientContext("local", "", nowhere, TestTls.create(directory).ca(), null, null, token);
+        ClientContext context = new ClientContext(
+                "local", "", nowhere, TestTls.create(directory).ca(), null, null, token);
         try (MeshKitClient client = context.toBuilder().build()) {
             assertThatThrownBy(() -> client.peers().get("a"))
                     .hasMessageContaining(token.toString())
-                    .isInstanceOfSatisfying(RegistryException.class, error -> assertThat(error.detail().getHint()).startsWith("Check tokenFile"));
+                    .isInstanceOfSatisfying(
+                            RegistryException.class,
+                            error -> assertThat(error.detail().getHint()).startsWith("Check tokenFile"));
         }
     }
 

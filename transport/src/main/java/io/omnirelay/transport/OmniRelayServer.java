@@ -15,9 +15,9 @@ import io.omnirelay.transport.http.RequestStreams;
 import io.omnirelay.transport.http3.Http3Listener;
 import io.omnirelay.transport.http3.Http3Options;
 import io.omnirelay.transport.internal.ReflectionServices;
+import io.omnirelay.transport.internal.ports.HttpsPort;
 import io.omnirelay.transport.rest.RestDispatcher;
 import io.omnirelay.transport.session.SessionService;
-import io.omnirelay.transport.internal.ports.HttpsPort;
 import io.omnirelay.transport.tls.ListenerTls;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -400,8 +400,8 @@ public final class OmniRelayServer implements AutoCloseable {
 
         private HttpsPort bindHttps(EventLoops loops, ListenerTls listenerTls, RequestStreams streams, AltSvc altSvc)
                 throws BindFailedException {
-            HttpsPort.Binder<HttpsListener> tcp =
-                    port -> HttpsListener.start(loops, host, port, listenerTls.https(), limits, events, streams, altSvc);
+            HttpsPort.Binder<HttpsListener> tcp = port ->
+                    HttpsListener.start(loops, host, port, listenerTls.https(), limits, events, streams, altSvc);
             if (!http3.enabled()) {
                 HttpsListener https = tcp.bind(httpsPort);
                 LOG.info("HTTP/3 is switched off; HTTP/2 and HTTP/1.1 are served on {}:{}", host, https.port());

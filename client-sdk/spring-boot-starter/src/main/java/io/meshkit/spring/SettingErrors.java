@@ -164,7 +164,8 @@ final class SettingErrors {
 
     static MeshKitSettingException refreshIntervalTooShort(Duration refreshInterval) {
         return new MeshKitSettingException(
-                "meshkit.discovery.migration.refresh-interval is " + Quantities.format(refreshInterval) + ", which is too short.",
+                "meshkit.discovery.migration.refresh-interval is " + Quantities.format(refreshInterval)
+                        + ", which is too short.",
                 "Use 100ms or more. A number without a unit means milliseconds.",
                 null);
     }

@@ -181,13 +181,19 @@ public final class CallErrors {
         // A retry would only get the same oversized response again.
         if (requestId.isEmpty() || ErrorCode.ofName(detail.getCode()) == ErrorCode.LIMIT_EXCEEDED) {
             advice = "The change may have been applied. Check the current state before you retry.";
-        } else if (last.fromNode() && last.code().retryable() && last.detail().getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN && !detail.getHint().isEmpty()) {
+        } else if (last.fromNode()
+                && last.code().retryable()
+                && last.detail().getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN
+                && !detail.getHint().isEmpty()) {
             advice = "The request id is " + requestId + ".";
         } else {
-            advice = "The change may have been applied. To apply it only once, retry with request id " + requestId + ".";
+            advice =
+                    "The change may have been applied. To apply it only once, retry with request id " + requestId + ".";
         }
         // The existing hint comes last, because it may end with a command.
-        return detail.toBuilder().setHint((advice + " " + detail.getHint()).strip()).build();
+        return detail.toBuilder()
+                .setHint((advice + " " + detail.getHint()).strip())
+                .build();
     }
 
     static ErrorDetail failedInPrimaryRegion(String region, Failure failure, ErrorDetail detail) {

@@ -38,11 +38,14 @@ class FailuresTest {
         Failure timeout = Failures.responseTimeout(node);
         var advised = timeout.detail().toBuilder().setHint("Any advice.").build();
 
-        assertThat(CallErrors.withUnknownOutcomeHint(advised, new Failure(advised, true, true), "r-1").getHint())
+        assertThat(CallErrors.withUnknownOutcomeHint(advised, new Failure(advised, true, true), "r-1")
+                        .getHint())
                 .isEqualTo("The request id is r-1. Any advice.");
-        assertThat(CallErrors.withUnknownOutcomeHint(timeout.detail(), timeout, "r-1").getHint())
+        assertThat(CallErrors.withUnknownOutcomeHint(timeout.detail(), timeout, "r-1")
+                        .getHint())
                 .contains("retry with request id r-1.");
-        assertThat(CallErrors.withUnknownOutcomeHint(timeout.detail(), timeout, "").getHint())
+        assertThat(CallErrors.withUnknownOutcomeHint(timeout.detail(), timeout, "")
+                        .getHint())
                 .contains("may have been applied")
                 .doesNotContain("request id");
     }

@@ -105,8 +105,10 @@ public final class RebalanceStatuses {
         if (unservedByOwner.isEmpty()) {
             return;
         }
-        int count = unservedByOwner.values().stream().mapToInt(Integer::intValue).sum();
-        boolean isMoving = status.getState() == RebalanceState.REBALANCE_STATE_EXECUTING || status.getMovingShards() > 0;
+        int count =
+                unservedByOwner.values().stream().mapToInt(Integer::intValue).sum();
+        boolean isMoving =
+                status.getState() == RebalanceState.REBALANCE_STATE_EXECUTING || status.getMovingShards() > 0;
         setSummary(
                 status,
                 isMoving ? status.getState() : RebalanceState.REBALANCE_STATE_FAILED,

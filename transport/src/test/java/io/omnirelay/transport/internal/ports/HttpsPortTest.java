@@ -32,7 +32,8 @@ class HttpsPortTest {
             HttpsPort bound = HttpsPort.bind(
                     0,
                     port -> HttpsListener.start(loops, HOST, chosen.next(), null, limits, events, null, new AltSvc()),
-                    port -> Http3Listener.start(loops, HOST, port, null, limits, Http3Options.defaults(), events, null));
+                    port -> Http3Listener.start(
+                            loops, HOST, port, null, limits, Http3Options.defaults(), events, null));
 
             assertThat(bound.udp()).isNotNull();
             assertThat(bound.tcp().port()).isEqualTo(free);
