@@ -31,10 +31,12 @@ public final class Poller {
     public record UnmetCondition(String progressText, String errorText) {}
 
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private final Streams streams;
     private final Progress progress;
     private final @Nullable Duration timeout;
 
     public Poller(Streams streams, @Nullable Duration timeout) {
+        this.streams = streams;
         this.progress = new Progress(streams);
         this.timeout = timeout;
     }
@@ -49,6 +51,12 @@ public final class Poller {
     /** Clears the progress line, so that a permanent line can be printed. */
     void clearLine() {
         progress.clear();
+    }
+
+    /** Prints a note without mixing it into the progress line. */
+    public void note(String text) {
+        progress.clear();
+        streams.note(text);
     }
 
     public boolean isStopped() {

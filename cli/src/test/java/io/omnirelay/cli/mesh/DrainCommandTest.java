@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code mesh peers drain}, of one peer and of a fleet. */
 @Timeout(300)
@@ -73,6 +74,57 @@ class DrainCommandTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out()).contains("\"adminState\": \"drained\"").contains("\"revision\": 1");
         assertThat(fleet.state("w-1")).isEqualTo("DRAINED");
+    }
+
+    private void forbid(String rpc) {
+        registry.on(rpc, q -> {
+            throw RegistryException.of(ErrorCode.FORBIDDEN, "team may not use " + rpc, "Request access.");
+        });
+    }
+
+    @Test
+    void drain_withoutAccessToShards_stillWaits() {
+        forbid("ListShards");
+        Cli.Result result = drain("w-1", "--yes");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(fleet.state("w-1")).isEqualTo("DRAINED");
+    }
+
+    @Test
+    void drain_thatCannotWait_saysThatThePeerLeftService() {
+        forbid("GetPeer");
+        Cli.Result result = drain("w-1", "--yes");
+        assertThat(result.exitCode()).isEqualTo(3);
+        assertThat(result.err()).contains("w-1 was taken out of service");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ListShards", "ListRebalanceStatus", "ListWorkers", "ListLeases"})
+    void fleet_withAForbiddenCheck_saysSoOnce_andFinishes(String rpc) {
+        forbid(rpc);
+        Cli.Result result = drain("-l", "zone=a", "--exec", "true", "--yes");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.err()).containsOnlyOnce("may not use " + rpc).contains("back in service: w-3");
+        assertThat(registry.requests(rpc)).hasSize(1);
+    }
+
+    @Test
+    void fleet_withAccessByLabel_waitsForBatchesAndReplacements() {
+        fleet.limitTo("team=blue");
+        fleet.replaceWhen(id -> Files.exists(directory.resolve(id)));
+        String restart = "touch " + directory + "/$OMNIRELAY_PEER";
+        Cli.Result result = drain("-l", "team=blue,zone=a", "--max-unavailable", "2", "--exec", restart, "--yes");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.err()).contains("back in service: w-3 as new-w-3");
+    }
+
+    @Test
+    void fleet_withLongLeases_doesNotWaitForRenewals() {
+        fleet.setTtlHours(1);
+        Cli.Result result = drain("-l", "zone=a", "--exec", "true", "--yes");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.err()).containsOnlyOnce("TTL above 120 s");
+        assertThat(registry.requests("ListLeases")).isEmpty();
     }
 
     @Test

@@ -46,6 +46,8 @@ final class DrainingFleet {
     private int outMost;
 
     private boolean stuck;
+    private ErrorCode missingPeerCode = ErrorCode.NOT_FOUND;
+    private String requiredSelector = "";
     private boolean isRenewing = true;
     private long remainingMs = 5_000;
     private Predicate<String> isReplaced = id -> false;
@@ -87,6 +89,18 @@ final class DrainingFleet {
         return this;
     }
 
+    /** Responds as if the caller's binding were limited to these labels, which all peers have. */
+    synchronized void limitTo(String selector) {
+        requiredSelector = selector;
+        missingPeerCode = ErrorCode.FORBIDDEN;
+    }
+
+    synchronized void setTtlHours(long hours) {
+        peers.replaceAll((id, peer) -> peer.toBuilder()
+                .setLease(peer.getLease().toBuilder().setTtl(Durations.fromHours(hours)))
+                .build());
+    }
+
     /** Stops the keep-alives, but leaves the peers ALIVE. */
     synchronized void kill() {
         isRenewing = false;
@@ -115,6 +129,9 @@ final class DrainingFleet {
     }
 
     private synchronized ListPeersResponse list(ListPeersRequest request) {
+        if (!request.getLabelSelector().startsWith(requiredSelector)) {
+            throw RegistryException.of(ErrorCode.FORBIDDEN, "team may not list all peers", "Use a selector.");
+        }
         peers.keySet().forEach(this::handOver);
         return ListPeersResponse.newBuilder()
                 .addAllPeers(peers.values().stream()
@@ -129,7 +146,7 @@ final class DrainingFleet {
             with("new-" + id, peers.remove(id).getZone(), PeerAdminState.PEER_ADMIN_STATE_ACTIVE, 0);
         }
         if (!peers.containsKey(id)) {
-            throw RegistryException.of(ErrorCode.NOT_FOUND, "peer " + id + " does not exist", "List the peers.");
+            throw RegistryException.of(missingPeerCode, "peer " + id + " does not exist", "List the peers.");
         }
         handOver(id);
         return GetPeerResponse.newBuilder().setPeer(peers.get(id)).build();

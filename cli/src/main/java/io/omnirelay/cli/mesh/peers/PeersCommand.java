@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.peers;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.DeregisterPeerRequest;
@@ -292,8 +293,11 @@ public final class PeersCommand {
                     if (!drain.await(List.of(id))) {
                         return INTERRUPTED_EXIT_CODE;
                     }
+                    response = response.toBuilder().setPeer(drain.get(id)).build();
+                } catch (RegistryException e) {
+                    streams.note("peer " + id + " was taken out of service, but the wait for its drain failed");
+                    throw e;
                 }
-                response = response.toBuilder().setPeer(drain.get(id)).build();
             }
             mesh.printMutation(PeerServiceGrpc.getDrainPeerMethod(), response);
             // Until the registry's own rolling upgrade is finalized, it does not move the shards of a draining peer.

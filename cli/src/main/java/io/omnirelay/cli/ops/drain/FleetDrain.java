@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.drain;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.v1.AuditEntry;
@@ -64,6 +65,7 @@ public final class FleetDrain {
     private final Session session;
     private final Streams streams;
     private final Poller poller;
+    private final OptionalChecks checks;
     private final PeerDrain peerDrain;
     private final @Nullable OperatorScript script;
 
@@ -84,6 +86,7 @@ public final class FleetDrain {
         this.session = session;
         this.streams = streams;
         this.poller = new Poller(streams, timeout);
+        this.checks = new OptionalChecks(poller);
         this.peerDrain = new PeerDrain(session, poller);
         this.script = plan.exec() == null ? null : new OperatorScript(plan.exec(), streams);
         this.startRevision = plan.startRevision();
@@ -126,7 +129,23 @@ public final class FleetDrain {
         }
         return poller.isStopped()
                 ? Optional.empty()
-                : Optional.of(peers.stream().flatMap(peer -> peerDrain.find(successorIds.getOrDefault(peer, peer)).stream()).toList());
+                : Optional.of(peers.stream().flatMap(peer -> find(successorIds.getOrDefault(peer, peer)).stream()).toList());
+    }
+
+    /** Returns the peer, or empty if it has been deleted. */
+    private Optional<Peer> find(String id) {
+        try {
+            return Optional.of(peerDrain.get(id));
+        } catch (RegistryException e) {
+            if (e.code() == ErrorCode.FORBIDDEN) {
+                // A limited credential gets this error for a missing peer too.
+                return selector.peers(session).stream().filter(peer -> peer.getId().equals(id)).findFirst();
+            }
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Omits deregistered peers, which have no process that could hand over shards. */
@@ -191,7 +210,7 @@ public final class FleetDrain {
     }
 
     private void drainInBatches(List<String> peers) {
-        ServedShards servedShards = new ServedShards(session, poller, peers);
+        ServedShards servedShards = new ServedShards(session, poller, checks, peers);
         for (int from = 0; from < peers.size() && !poller.isStopped(); from += plan.batch()) {
             List<String> batch = peers.subList(from, Math.min(peers.size(), from + plan.batch()));
             if (!servedShards.await(batch)) {
@@ -233,7 +252,7 @@ public final class FleetDrain {
     private void resumePeers(List<Peer> batch, Map<String, String> failures) {
         List<Peer> waiting = new ArrayList<>(batch);
         waiting.removeIf(peer -> failures.containsKey(peer.getId()));
-        LeaseRenewals renewals = new LeaseRenewals(session);
+        LeaseRenewals renewals = new LeaseRenewals(session, checks);
         while (!waiting.isEmpty() && poller.await(() -> checkAnyIsBack(waiting, renewals))) {
             for (Peer peer : List.copyOf(waiting)) {
                 String successor = successorIds.get(peer.getId());
@@ -250,7 +269,7 @@ public final class FleetDrain {
 
     private void resume(String peer, String successor) {
         // A replaced peer that still has a record is resumed too, so that --run knows that it is done.
-        if (peerDrain.find(peer).isPresent()) {
+        if (find(peer).isPresent()) {
             session.call(
                     PeerServiceGrpc.getResumePeerMethod(),
                     ResumePeerRequest.newBuilder().setId(peer).build(),
@@ -274,7 +293,7 @@ public final class FleetDrain {
 
     /** Returns the peer itself or, once it has left, the peers of its kind that have registered since its drain. */
     private Stream<Peer> possibleSuccessors(Peer drained) {
-        Optional<Peer> current = peerDrain.find(drained.getId()).filter(peer -> peer.getStatus() != PeerStatus.PEER_STATUS_LEFT);
+        Optional<Peer> current = find(drained.getId()).filter(peer -> peer.getStatus() != PeerStatus.PEER_STATUS_LEFT);
         if (current.isPresent()) {
             return current.stream();
         }

@@ -19,22 +19,36 @@ final class LeaseRenewals {
     /** One is not enough, because a new Raft leader also extends the leases. */
     private static final int RENEWALS_MIN = 2;
 
+    /** Clients renew after a third of the TTL, so longer leases would hold up each batch for minutes or hours. */
+    private static final long TTL_SECONDS_MAX = 120;
+
     private record Observation(long remainingMs, int renewals) {}
 
     private final Session session;
+    private final OptionalChecks checks;
     private final Map<Long, Observation> byLeaseId = new HashMap<>();
 
-    LeaseRenewals(Session session) {
+    LeaseRenewals(Session session, OptionalChecks checks) {
         this.session = session;
+        this.checks = checks;
     }
 
-    /** Returns true if the peer is alive and, unless it has no lease, has renewed it since the first call. */
+    /** Returns true if the peer is alive and, if that can be checked, has renewed its lease since the first call. */
     boolean isRenewing(Peer peer) {
         boolean isAlive = peer.getStatus() == PeerStatus.PEER_STATUS_ALIVE;
         if (!isAlive || !peer.hasLease()) {
             return isAlive;
         }
-        long id = peer.getLease().getId();
+        if (peer.getLease().getTtl().getSeconds() > TTL_SECONDS_MAX) {
+            checks.skip(
+                    "that peers with a TTL above " + TTL_SECONDS_MAX + " s are running again",
+                    "they renew their leases too rarely");
+            return true;
+        }
+        return checks.read("that peers renew their leases", () -> hasRenewed(peer.getLease().getId())).orElse(true);
+    }
+
+    private boolean hasRenewed(long id) {
         LeaseStatus lease = session.call(
                         LeaseServiceGrpc.getListLeasesMethod(),
                         ListLeasesRequest.newBuilder().addIds(id).build())

@@ -51,10 +51,13 @@ public final class PeerDrain {
 
     private final Session session;
     private final Poller poller;
+    private final OptionalChecks checks;
+    private boolean mayListAllPeers = true;
 
     public PeerDrain(Session session, Poller poller) {
         this.session = session;
         this.poller = poller;
+        this.checks = new OptionalChecks(poller);
     }
 
     /**
@@ -105,18 +108,6 @@ public final class PeerDrain {
                 .getPeer();
     }
 
-    /** Returns the peer, or empty if it has been deleted. */
-    Optional<Peer> find(String id) {
-        try {
-            return Optional.of(get(id));
-        } catch (RegistryException e) {
-            if (e.code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
-        }
-    }
-
     /**
      * Waits until all the peers are drained.
      *
@@ -137,11 +128,22 @@ public final class PeerDrain {
     }
 
     private List<String> stillDraining(Collection<String> ids) {
-        if (ids.size() == 1) {
-            return ids.stream()
-                    .filter(id -> get(id).getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINING)
-                    .toList();
+        if (ids.size() > 1 && mayListAllPeers) {
+            try {
+                return listDraining(ids);
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.FORBIDDEN) {
+                    throw e;
+                }
+                mayListAllPeers = false;
+            }
         }
+        return ids.stream()
+                .filter(id -> get(id).getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINING)
+                .toList();
+    }
+
+    private List<String> listDraining(Collection<String> ids) {
         return session.client()
                 .pages(
                         PeerServiceGrpc.getListPeersMethod(),
@@ -173,9 +175,16 @@ public final class PeerDrain {
             long now = System.nanoTime();
             if (cachedProgress.progressText().isEmpty() || now - refreshedNanos >= REFRESH_NANOS) {
                 refreshedNanos = now;
-                cachedProgress = fetchProgress(drainingIds);
+                cachedProgress = checks.read("which shards are left", () -> fetchProgress(drainingIds))
+                        .orElseGet(() -> progressWithoutShards(drainingIds));
             }
             return cachedProgress;
+        }
+
+        private UnmetCondition progressWithoutShards(List<String> drainingIds) {
+            return new UnmetCondition(
+                    Progress.formatBar(label, peerCount - drainingIds.size(), peerCount),
+                    drainingIds.getFirst() + " is out of service, but is not drained yet");
         }
 
         /** For several peers, reports how many are left, and what the first of them still has. */
@@ -192,7 +201,7 @@ public final class PeerDrain {
             heldCounts.forEach((namespace, count) ->
                     text.add(firstPeer + " has not released " + formatShardCount(count) + " of " + namespace + " yet"));
             ownedCounts.forEach((namespace, count) -> text.add("no other owner yet for " + formatShardCount(count)
-                    + " of " + namespace + rebalanceDetail(namespace)));
+                    + " of " + namespace + checks.read("the rebalancing of " + namespace, () -> rebalanceDetail(namespace)).orElse("")));
             return new UnmetCondition(
                     Progress.formatBar(label, totalWork - remainingWork, totalWork) + "  " + text,
                     text.length() == 0 ? firstPeer + " has no shards, and is not drained yet" : text.toString());

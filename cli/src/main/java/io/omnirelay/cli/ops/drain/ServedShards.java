@@ -28,14 +28,20 @@ final class ServedShards {
 
     private final Session session;
     private final Poller poller;
+    private final OptionalChecks checks;
     private final Set<String> namespaces;
     private int servedPolls;
 
     /** Covers the namespaces in which the given peers have workers. */
-    ServedShards(Session session, Poller poller, List<String> peers) {
+    ServedShards(Session session, Poller poller, OptionalChecks checks, List<String> peers) {
         this.session = session;
         this.poller = poller;
-        this.namespaces = workers("")
+        this.checks = checks;
+        this.namespaces = checks.read("that workers serve their shards", () -> namespacesOf(peers)).orElse(Set.of());
+    }
+
+    private Set<String> namespacesOf(List<String> peers) {
+        return workers("")
                 .filter(worker -> peers.contains(worker.getNodeId()))
                 .map(Worker::getNamespace)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -50,7 +56,8 @@ final class ServedShards {
         servedPolls = 0;
         return poller.await(() -> {
             for (String namespace : namespaces) {
-                Set<String> owners = ownersOfUnserved(namespace);
+                Set<String> owners = checks.read("that the shards of " + namespace + " are served", () -> ownersOfUnserved(namespace))
+                        .orElseGet(TreeSet::new);
                 ignoredOwners.forEach(owners::remove);
                 if (!owners.isEmpty()) {
                     servedPolls = 0;
