@@ -172,6 +172,8 @@ final class LoopbackProxy implements AutoCloseable {
                     headers.put(name, values);
                 }
             });
+            // The proxy uses only its own credential. Without a challenge, the page does not ask for a token.
+            headers.remove("www-authenticate");
             int status = response.statusCode();
             boolean isEmpty = exchange.getRequestMethod().equals("HEAD") || status == 204 || status == 304;
             // Pass the length on, so that the browser can detect truncation.

@@ -3,6 +3,7 @@ package io.omnirelay.cli.console;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.internal.tls.PemTexts;
 import io.omnirelay.transport.tls.OneKey;
@@ -151,7 +152,9 @@ final class NodeHttpClient implements AutoCloseable {
                 boolean mayHaveArrived = !(e instanceof ConnectException || e instanceof HttpConnectTimeoutException);
                 if (i + 1 == baseUris.size() || mayHaveArrived && !isIdempotent) {
                     boolean mayBeApplied = mayHaveArrived && !isRead;
-                    throw new NoNodeException(baseUris.get(index) + " does not answer: " + e, mayBeApplied, e);
+                    // The JDK's ConnectException has no message.
+                    String reason = mayHaveArrived ? FileErrors.reason(e) : "failed to connect";
+                    throw new NoNodeException(baseUris.get(index) + " does not answer: " + reason, mayBeApplied, e);
                 }
             }
         }

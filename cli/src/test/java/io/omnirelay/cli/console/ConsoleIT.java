@@ -271,6 +271,21 @@ class ConsoleIT {
     }
 
     @Test
+    void revokedCredential_isExplained_withoutATokenForm() throws Exception {
+        RunningConsole former = RunningConsole.start(contextOf("former", "mesh.read"));
+        try {
+            cli.ok("mesh", "access", "end", "former", "--yes");
+            visit(former, "");
+
+            browser.awaitText("Restart that command with a valid one");
+            browser.awaitText("revoked");
+            assertThat(browser.eval("document.querySelectorAll('input').length")).isEqualTo("0");
+        } finally {
+            former.process().destroyForcibly();
+        }
+    }
+
+    @Test
     void withoutTheRight_thereIsNoAction() throws Exception {
         RunningConsole reader = RunningConsole.start(contextOf("reader", "mesh.read"));
         try {

@@ -76,6 +76,6 @@ class LoopbackProxyTest {
         HttpResponse<String> response = send("POST", proxy.address() + "/meshkit/peers/a:cordon");
 
         assertThat(response.statusCode()).isEqualTo(503);
-        assertThat(response.body()).contains("\"code\":\"NO_QUORUM\"");
+        assertThat(response.body()).contains("\"code\":\"NO_QUORUM\"", "failed to connect").doesNotContain("Exception");
     }
 }

@@ -6,11 +6,13 @@ const KEY = 'meshkit.token';
 
 /** What the registry answers instead of what was asked for. */
 export class Problem extends Error {
-  constructor(status, body) {
+  constructor(status, body, challenge = null) {
     super(body.detail || `HTTP ${status}`);
     this.status = status;
     this.code = body.code || '';
     this.hint = body.hint || '';
+    /** False behind `omnirelay console`, which uses its own credential. */
+    this.asksForToken = challenge !== null;
     /** The region that would take the change, if this one does not. */
     this.primary = body.primary;
   }
@@ -47,7 +49,7 @@ export async function request(method, path, {headers = {}, body, signal} = {}) {
     return response;
   }
   const text = await response.text();
-  throw new Problem(response.status, text.startsWith('{') ? JSON.parse(text) : {detail: text.trim()});
+  throw new Problem(response.status, text.startsWith('{') ? JSON.parse(text) : {detail: text.trim()}, response.headers.get('www-authenticate'));
 }
 
 export const get = async (path, options) => (await request('GET', path, options)).json();

@@ -108,7 +108,7 @@ const frame = (view, content) => html`
 const login = () => html`
   <main class="login">
     <h1>MeshKit</h1>
-    ${trouble.status === 401 ? html`
+    ${trouble.asksForToken ? html`
       <form @submit=${submit}>
         <label>Bearer token <input type="password" name="token" required autofocus autocomplete="off" spellcheck="false"></label>
         <button type="submit" class="main">Open</button>
@@ -116,6 +116,8 @@ const login = () => html`
       ${hasToken() ? html`<p class="problem" role="alert">${trouble.message}</p>` : ''}
       <p class="soft">It stays in this tab. A client certificate works too, and <code>omnirelay console</code> needs neither.</p>` : html`
       <p class="problem" role="alert">${trouble.message || 'The node does not answer.'}</p>
+      ${trouble.hint ? html`<p>${trouble.hint}</p>` : ''}
+      ${trouble.status === 401 ? html`<p class="soft">This page uses the credential of <code>omnirelay console</code>. Restart that command with a valid one.</p>` : ''}
       <button type="button" @click=${enter}>Try again</button>`}
   </main>`;
 

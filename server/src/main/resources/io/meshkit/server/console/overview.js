@@ -98,7 +98,7 @@ function tiles(live) {
       ${tile(link('mesh'), 'Peers', live.whole ? count(live.list('peer').length) : undefined, out ? `${count(out)} out of service` : '', true)}
       ${tile(link('shards'), 'Shards', known(records('shard')), unowned ? `${count(unowned)} without an owner` : '', true)}
       ${tile(link('config'), 'Config documents', known(records('config')), '')}
-      ${tile(link('workers'), 'Locks', known(records('leadership')), '')}
+      ${tile(link('workers'), 'Locks', known(records('leadership')), records('leadership') ? 'held or released' : '')}
     </div>`;
 }
 
