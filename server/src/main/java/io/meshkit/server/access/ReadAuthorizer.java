@@ -160,9 +160,7 @@ public final class ReadAuthorizer {
     }
 
     private @Nullable ErrorDetail checkFilter(Grants grants, RpcRule rule, Message request) {
-        long nowMs = access.clock().millis();
-        ErrorDetail refusal = grants.checkAccessToAllRecords(rule, nowMs);
-        return refusal == null || grants.coversFilter(rule, request, nowMs) ? null : refusal;
+        return grants.checkFilter(rule, request, access.clock().millis());
     }
 
     private static @Nullable RecordKind<?> kindOf(FieldDescriptor record) {

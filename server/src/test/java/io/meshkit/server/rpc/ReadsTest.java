@@ -3,7 +3,9 @@ package io.meshkit.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rpc.RpcRule;
@@ -16,14 +18,20 @@ import io.meshkit.server.rpc.leader.LeaderEvents;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.leader.ReadBarrier;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.ListAuditRequest;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
+import io.meshkit.v1.ShardServiceGrpc;
 import io.omnirelay.transport.WireForm;
 import java.util.List;
 import java.util.Optional;
@@ -212,6 +220,32 @@ class ReadsTest {
                             .code())
                     .as(other)
                     .isEqualTo(ErrorCode.FORBIDDEN);
+        }
+    }
+
+    @Test
+    void deniedList_suggestsAFilterOnlyIfOneWouldHelp() {
+        replica.apply(Command.newBuilder()
+                .setPrincipal("tester")
+                .setGrantAccess(GrantAccessRequest.newBuilder()
+                        .setBinding(Binding.newBuilder().setPrincipal("bob").setRole("mesh.operate").addNamespaces("orders"))
+                        .setOptions(MutationOptions.newBuilder().setRequestId("r-bob")))
+                .build());
+
+        assertThat(hintForBob(ShardServiceGrpc.getListShardsMethod(), ListShardsRequest.getDefaultInstance()))
+                .contains("Restrict the request", "mesh whoami");
+        assertThat(hintForBob(PeerServiceGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance()))
+                .contains("needs wider access");
+        assertThat(hintForBob(AuditServiceGrpc.getListAuditMethod(), ListAuditRequest.getDefaultInstance()))
+                .contains("needs wider access");
+    }
+
+    private <Q extends Message, R extends Message> String hintForBob(MethodDescriptor<Q, R> method, Q request) {
+        try (var view = replica.snapshot()) {
+            return catchThrowableOfType(RegistryException.class, () -> TestAccess.rights(replica)
+                            .requireFilter(view, TestAccess.principal("bob", Scope.SCOPE_READ), Rpc.of(method).access(), request))
+                    .detail()
+                    .getHint();
         }
     }
 

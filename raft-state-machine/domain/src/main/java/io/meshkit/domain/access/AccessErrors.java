@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The errors of authentication, authorization, roles, bindings and tokens. */
 final class AccessErrors {
+    private static final String WHOAMI_HINT = " To see what the bindings cover, run: omnirelay mesh whoami";
+
     private AccessErrors() {}
 
     // Authentication and authorization
@@ -51,8 +53,13 @@ final class AccessErrors {
         return Errors.of(
                 ErrorCode.FORBIDDEN,
                 caller.principal() + " may use " + rule.rpcName() + " only on the records that its role bindings cover",
-                "Restrict the request to those records, by name, namespace, cluster, peer role or label selector,"
-                        + " or have an administrator grant an unrestricted binding.");
+                "This request needs wider access, which an administrator can grant." + WHOAMI_HINT);
+    }
+
+    static ErrorDetail filterRequired(Caller caller, RpcRule rule) {
+        return limitedToSomeRecords(caller, rule).toBuilder()
+                .setHint("Restrict the request to those records." + WHOAMI_HINT)
+                .build();
     }
 
     static ErrorDetail recordNotCovered(Caller caller, RpcRule rule) {

@@ -270,6 +270,23 @@ public final class Grants implements Authority {
         return error != null ? error : AccessErrors.recordNotCovered(caller, rule);
     }
 
+    /** Returns an error unless the request can match only records that the caller's bindings cover. */
+    public @Nullable ErrorDetail checkFilter(RpcRule rule, Message request, long timeMs) {
+        ErrorDetail error = checkAccessToAllRecords(rule, timeMs);
+        if (error == null || coversFilter(rule, request, timeMs)) {
+            return null;
+        }
+        for (Grant grant : restrictedGrants) {
+            if (checkCredential(timeMs) == null
+                    && grant.allows(rule, timeMs)
+                    && grant.narrowing() != null
+                    && grant.narrowing().canBeFilterOf(request, rule)) {
+                return AccessErrors.filterRequired(caller, rule);
+            }
+        }
+        return error;
+    }
+
     /** Returns true if the request's own filter limits the response to records that the caller's bindings cover. */
     public boolean coversFilter(RpcRule rule, Message request, long timeMs) {
         for (Grant grant : restrictedGrants) {

@@ -112,6 +112,25 @@ record Narrowing(
                 && (selectorText.isEmpty() || (isListRpc && isWithinSelector(stringField(request, "label_selector"))));
     }
 
+    /** Returns true if the request would be covered with these limits as its filter. Only hints depend on this. */
+    boolean canBeFilterOf(Message request, RpcRule rule) {
+        Message.Builder filtered = request.newBuilderForType();
+        setFirst(filtered, "namespace", namespaces);
+        setFirst(filtered, "cluster_id", clusters);
+        setFirst(filtered, "name", configs);
+        setFirst(filtered, "role", peerRoles);
+        setFirst(filtered, "scope", locks);
+        setFirst(filtered, "label_selector", List.of(selectorText));
+        return coversFilter(filtered.build(), rule);
+    }
+
+    private static void setFirst(Message.Builder request, String name, List<String> values) {
+        FieldDescriptor field = request.getDescriptorForType().findFieldByName(name);
+        if (field != null && !field.isRepeated() && field.getType() == FieldDescriptor.Type.STRING && !values.isEmpty()) {
+            request.setField(field, values.getFirst());
+        }
+    }
+
     private static String requestedLock(Message request) {
         return switch (request) {
             case GetLeadershipRequest get -> get.getScope();
