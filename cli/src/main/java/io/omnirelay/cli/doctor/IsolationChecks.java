@@ -260,7 +260,8 @@ public final class IsolationChecks {
             findings.add(Check.ISOLATION.ok(
                     "quorum",
                     "these bindings are limited by cluster or labels but not by role, so their holders can register peers"
-                            + " in any service: " + String.join(", ", ids) + ". Grant them with --peer-role, or keep"
+                            + " in any service: " + String.join(", ", ids) + ". Replace them using"
+                            + " omnirelay mesh access bindings grant --peer-role ROLE, or keep"
                             + " other clusters out of a service with: " + RESTRICT_COMMAND + "NAME --cluster ID"));
         }
     }

@@ -117,7 +117,8 @@ final class PrincipalAccess {
             }
             streams.out()
                     .println((flags.changesNothing() ? "dry run, would revoke " : "revoked ") + bindings.size()
-                            + " bindings and " + tokens.size() + " tokens of " + principal);
+                            + (bindings.size() == 1 ? " binding and " : " bindings and ") + tokens.size()
+                            + (tokens.size() == 1 ? " token of " : " tokens of ") + principal);
         }
         return 0;
     }

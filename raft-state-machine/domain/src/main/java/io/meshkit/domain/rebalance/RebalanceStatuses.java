@@ -131,7 +131,8 @@ public final class RebalanceStatuses {
                     status,
                     RebalanceState.REBALANCE_STATE_FAILED,
                     (status.getUnownedShards() + evictedShardCount)
-                            + " shards need another owner, and no node can take them; add or uncordon a peer or worker");
+                            + " shards need another owner, and no node can take them; "
+                            + (snapshot.owners().ownersAreWorkers() ? "start a worker, or return one to service" : "add or uncordon a peer"));
         } else if (plan != null && Plans.isOpen(plan)) {
             summarizeOpenPlan(status, plan);
         } else if (evictedShardCount + status.getMovingShards() > 0) {

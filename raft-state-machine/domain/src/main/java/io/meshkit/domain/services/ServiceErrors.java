@@ -32,7 +32,7 @@ final class ServiceErrors {
                 ErrorCode.NOT_FOUND,
                 "there is no service or peer role named " + Check.quote(name),
                 "Check the name, or register an instance."
-                        + " To list the services, an administrator can run: omnirelay mesh services status");
+                        + " To list the services, run this with unrestricted read access: omnirelay mesh services status");
     }
 
     // Selecting peers
