@@ -1,9 +1,12 @@
 package io.meshkit.server.reports;
 
+import static io.meshkit.domain.replication.ReplicationKind.REPLICATION;
+
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.internal.v1.ReadReportsRequest;
 import io.meshkit.internal.v1.ReadReportsResponse;
@@ -11,10 +14,13 @@ import io.meshkit.internal.v1.ReadReportsResponse.Row;
 import io.meshkit.internal.v1.StoreReportsRequest;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.reports.ReportStore.StoredReport;
+import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.ConfigInstance;
 import io.meshkit.v1.ConfigInstanceState;
 import io.meshkit.v1.GetConfigStatusRequest;
 import io.meshkit.v1.GetConfigStatusResponse;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReportConfigResponse;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -109,7 +115,25 @@ public final class LeaderReports {
             summary.addWarnings("Instances may be missing, because the leader has reached its memory"
                     + " limit for tracking which config versions they have applied.");
         }
+        List<String> otherRegions = otherRegions();
+        if (!otherRegions.isEmpty()) {
+            summary.addWarnings("Instances may be missing, because each reports only to the region whose endpoints it"
+                    + " was given. Also check the other regions: " + String.join(", ", otherRegions) + ".");
+        }
         return response.setSummary(summary).build();
+    }
+
+    private List<String> otherRegions() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            Replication replication = REPLICATION.get(view, REPLICATION.ref());
+            String ownRegion = RegionStates.row(view).getName();
+            return replication == null
+                    ? List.of()
+                    : replication.getRegionsList().stream()
+                            .map(Region::getName)
+                            .filter(name -> !name.equals(ownRegion))
+                            .toList();
+        }
     }
 
     private static int count(ReportStore.DocumentReports documentReports, long revision, ConfigInstanceState state) {

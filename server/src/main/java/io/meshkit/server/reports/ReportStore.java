@@ -5,6 +5,7 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ConfigReport;
 import io.meshkit.v1.ConfigVersionId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,8 @@ final class ReportStore {
     private static final int REPORT_OVERHEAD_BYTES = 384;
 
     private static final int NAME_OVERHEAD_BYTES = 48;
+
+    private static final int DROP_SLOTS = 1 << 14;
 
     /** Identifies a report. {@code reporter} is a number that distinguishes instances with the same name. */
     record Key(String document, String principal, String instance, long reporter) {
@@ -77,8 +80,7 @@ final class ReportStore {
     /**
      * The reports on one document.
      *
-     * @param isIncomplete true if a principal that sent one of these reports recently had a report dropped, so that
-     *     some may be missing
+     * @param isIncomplete true if a report on the document may have been dropped recently
      */
     record DocumentReports(List<StoredReport> reports, boolean isIncomplete) {}
 
@@ -92,7 +94,6 @@ final class ReportStore {
     private static final class PrincipalUsage {
         long bytes;
         int reportCount;
-        long incompleteUntilMs = Long.MIN_VALUE;
     }
 
     private final long bytesMax;
@@ -105,6 +106,12 @@ final class ReportStore {
     private long lastSweepMs;
 
     /**
+     * When the last dropped report would have expired, by the hash of its document's name. The size is fixed because
+     * clients can report on any number of names. A collision causes only a needless warning.
+     */
+    private final long[] incompleteUntilMs = new long[DROP_SLOTS];
+
+    /**
      * Creates an empty store.
      *
      * @param nowMs a monotonic clock
@@ -113,6 +120,7 @@ final class ReportStore {
         this.bytesMax = bytesMax;
         this.nowMs = nowMs;
         this.lastSweepMs = nowMs.getAsLong();
+        Arrays.fill(incompleteUntilMs, Long.MIN_VALUE);
     }
 
     /** Adds, replaces or removes reports of the principal. */
@@ -139,7 +147,7 @@ final class ReportStore {
                     Math.max(0, unixMs - Times.ms(report.getAge())),
                     now);
             if (!add(usage, newReport, freedBytes) && !add(usage, newReport.withoutReason(), freedBytes)) {
-                usage.incompleteUntilMs = now + TTL_MS;
+                incompleteUntilMs[dropSlot(key.document())] = now + TTL_MS;
                 dropped++;
             }
         }
@@ -153,7 +161,6 @@ final class ReportStore {
     synchronized DocumentReports reportsFor(String document) {
         long now = sweep();
         List<StoredReport> liveReports = new ArrayList<>();
-        boolean isIncomplete = false;
         for (StoredReport report :
                 reports.tailMap(new Key(document, "", "", Long.MIN_VALUE)).values()) {
             if (!report.key().document().equals(document)) {
@@ -161,10 +168,13 @@ final class ReportStore {
             }
             if (now - report.receivedMs() < TTL_MS) {
                 liveReports.add(report);
-                isIncomplete |= now < usageOf(report).incompleteUntilMs;
             }
         }
-        return new DocumentReports(liveReports, isIncomplete);
+        return new DocumentReports(liveReports, now < incompleteUntilMs[dropSlot(document)]);
+    }
+
+    private static int dropSlot(String document) {
+        return Math.floorMod(document.hashCode(), DROP_SLOTS);
     }
 
     synchronized long bytes() {

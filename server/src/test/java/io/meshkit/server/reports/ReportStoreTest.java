@@ -85,12 +85,26 @@ class ReportStoreTest {
     }
 
     @Test
+    void document_whoseReportsWereAllDropped_isIncompleteUntilTheyWouldHaveExpired() {
+        fill("a");
+
+        assertThat(put("a", report("shop", "dropped"))).isFalse();
+
+        nowMs.set(ReportStore.TTL_MS - 1);
+        assertThat(store.reportsFor("shop").isIncomplete()).isTrue();
+        nowMs.incrementAndGet();
+        assertThat(store.reportsFor("shop").isIncomplete()).isFalse();
+    }
+
+    @Test
     void manyPrincipals_stayWithinTheTotal() {
         for (int i = 0; i < 1_000; i++) {
             fill("p" + i);
         }
 
         assertThat(store.bytes()).isBetween(BYTES_MAX - 1_000, BYTES_MAX);
+        assertThat(instances("p999")).isEmpty();
+        assertThat(store.reportsFor("p999").isIncomplete()).isTrue();
     }
 
     @Test
