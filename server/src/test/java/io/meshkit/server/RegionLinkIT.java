@@ -12,15 +12,18 @@ import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.server.process.TestPorts;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ExchangeRegionStateRequest;
+import io.meshkit.v1.GetConfigStatusRequest;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.PromoteRegionRequest;
@@ -189,6 +192,46 @@ class RegionLinkIT {
     }
 
     @Test
+    void invalidatedRegion_failsDnsQueries_untilItHasRejoined() throws Exception {
+        String name = "shop.service.mesh.internal";
+        join();
+        eu.client.peers().register(shopPeer("shop-1", "10.0.0.1:80"), WHY);
+        caughtUp();
+        eu.node.close();
+        us.client.replication().promote(promotion().setForce(true).build());
+        us.client.peers().register(shopPeer("shop-2", "10.0.0.2:80"), WHY);
+        us.node.close();
+        Dig dig = new Dig(TestPorts.find(1).getFirst());
+        eu.start("dns.port=" + dig.port());
+        dig.await(name, "10.0.0.1");
+
+        us.start();
+        Await.every(20).until(() -> eu.row().getRole() == RegionRole.REGION_ROLE_INVALIDATED);
+
+        assertThat(catchThrowableOfType(
+                        RegistryException.class, () -> eu.client.services().status("")))
+                .hasMessageContaining("diverged");
+        assertThat(dig.ask(name)).contains("SERVFAIL");
+
+        eu.client.replication().rejoin(RejoinRegionRequest.newBuilder().setOptions(WHY).build());
+        dig.await(name, "10.0.0.2");
+    }
+
+    @Test
+    void configStatus_namesTheRegionsThatItOmits() throws Exception {
+        join();
+        eu.client.config().patch("shop", text("a", "b"), WHY);
+        caughtUp();
+        GetConfigStatusRequest request =
+                GetConfigStatusRequest.newBuilder().setName("shop").build();
+
+        assertThat(eu.client.config().status(request).getWarningsList())
+                .anyMatch(warning -> warning.endsWith("other regions: us."));
+        assertThat(us.client.config().status(request).getWarningsList())
+                .anyMatch(warning -> warning.endsWith("other regions: eu."));
+    }
+
+    @Test
     void newerEpoch_fromACallerThatIsNoRegion_isNotBelieved() throws Exception {
         join();
         RegionState.Builder claimed = us.client.replication().status().getOwn().toBuilder();
@@ -256,6 +299,14 @@ class RegionLinkIT {
                                 .setLeaseTtl(Times.duration(3_600_000))
                                 .build())
                 .getPeer();
+    }
+
+    private static Peer shopPeer(String id, String address) {
+        return Peer.newBuilder()
+                .setId(id)
+                .setRole("shop")
+                .addEndpoints(PeerEndpoint.newBuilder().setTransport("grpc").setAddress(address))
+                .build();
     }
 
     private static String primaryNamedBy(Runnable call) {

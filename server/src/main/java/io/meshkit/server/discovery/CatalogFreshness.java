@@ -70,9 +70,11 @@ public final class CatalogFreshness implements AutoCloseable {
         confirmedNanos = OptionalLong.of(System.nanoTime());
     }
 
+    /** Returns false regardless of the time if this region has diverged, so that clients try another region. */
     public boolean wasConfirmedWithin(long ms) {
         OptionalLong lastConfirmedNanos = confirmedNanos;
         return lastConfirmedNanos.isPresent()
+                && !discovery.hasDiverged()
                 && System.nanoTime() - lastConfirmedNanos.getAsLong() <= TimeUnit.MILLISECONDS.toNanos(ms);
     }
 

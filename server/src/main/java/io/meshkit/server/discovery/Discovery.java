@@ -37,6 +37,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
     private CatalogChanges changes = new CatalogChanges();
     private int featureLevel;
     private volatile boolean active;
+    private volatile boolean diverged;
     private volatile Consumer<Set<String>> listener = names -> {};
 
     public Discovery(Replica replica) {
@@ -56,6 +57,11 @@ public final class Discovery implements ApplyListener, AutoCloseable {
 
     public Catalog catalog() {
         return catalog;
+    }
+
+    /** Returns true from when this region is invalidated until the catalog has been rebuilt from valid records. */
+    boolean hasDiverged() {
+        return diverged;
     }
 
     /** Returns a store snapshot, for data that the catalog does not hold. The caller must close it. */
@@ -136,9 +142,12 @@ public final class Discovery implements ApplyListener, AutoCloseable {
                 throw DiscoveryErrors.regionStillCopying();
             }
             if (role == RegionRole.REGION_ROLE_INVALIDATED) {
+                diverged = true;
                 throw DiscoveryErrors.regionDiverged();
             }
-            return catalog.update(view, pendingChanges);
+            Set<String> changedServices = catalog.update(view, pendingChanges);
+            diverged = false;
+            return changedServices;
         }
     }
 
