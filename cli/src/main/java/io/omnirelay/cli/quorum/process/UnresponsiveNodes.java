@@ -27,7 +27,7 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
             "Check the node's host and the network. If its process is running, it may be starting or frozen.");
     private static final CommandHint STILL_STARTING_HINT =
             CommandHint.withoutCommand("A node that is running but does not answer may be starting, or copying lost data from the other members."
-                    + " If its log shows neither, it may be frozen: kill it, and start it again.");
+                    + " If its log shows neither, retry with a longer --timeout. If it stays silent, it is frozen: kill it, and start it again.");
 
     public QuorumView explain(QuorumView view) {
         LostMembers lost = LostMembers.of(view);
