@@ -121,6 +121,22 @@ class RebalancingTest {
     }
 
     @Test
+    void unownedShardInManualMode_isAFailureOnceAWorkerWaits_untilAPlanNamesIt() {
+        fleet.shards(1);
+        assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_STEADY);
+        policy(RebalancePolicy.newBuilder().setMode(RebalanceMode.REBALANCE_MODE_MANUAL));
+        assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_STEADY);
+
+        fleet.start("a").settleFor(WHILE);
+        assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_FAILED);
+
+        approve(plan(move("s0000", "a")));
+        fleet.settleFor(WHILE);
+        assertThat(fleet.all()).allMatch(fleet::isHeld);
+        assertThat(state()).isNotEqualTo(RebalanceState.REBALANCE_STATE_FAILED);
+    }
+
+    @Test
     void newWorkerGetsItsPartByPlan() {
         fleet.shards(100).start("a", "b", "c", "d").settleFor(WHILE);
         fleet.start("e").settle();
@@ -409,7 +425,7 @@ class RebalancingTest {
                         .setNamespace(ShardFleet.NS)
                         .build(),
                 ErrorCode.PRECONDITION_FAILED,
-                "nothing needs to move");
+                "no shard that has an owner needs to move");
         refused(
                 ApproveRebalancePlanRequest.newBuilder().setId("plan-7").build(),
                 ErrorCode.INVALID_REQUEST,

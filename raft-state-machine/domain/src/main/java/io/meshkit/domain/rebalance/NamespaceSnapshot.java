@@ -67,6 +67,7 @@ final class NamespaceSnapshot {
     private final TreeMap<String, Boolean> leaderLeaving = new TreeMap<>();
 
     private final TreeMap<String, Integer> unservedByOwner = new TreeMap<>();
+    private int unownedActiveShards;
     /** When each worker registered, Unix ms, by node id. */
     private final TreeMap<String, Long> workerSinceMs = new TreeMap<>();
 
@@ -141,6 +142,10 @@ final class NamespaceSnapshot {
     /** Counts, by owner, the active shards that are assigned to an eligible worker and have no holder. */
     NavigableMap<String, Integer> unservedByOwner() {
         return unservedByOwner;
+    }
+
+    int unownedActiveShards() {
+        return unownedActiveShards;
     }
 
     /** Returns the workers that registered before the given time and hold a shard. */
@@ -219,6 +224,9 @@ final class NamespaceSnapshot {
             memory.hold(SHARD_BYTES + shard.getShardId().length());
             ShardLoad shardLoad = ShardLoad.of(shard, isHeld, this::shared);
             shards.add(shardLoad);
+            if (shardLoad.owner().isEmpty() && shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE) {
+                unownedActiveShards++;
+            }
             if (!isHeld
                     && owners.ownersAreWorkers()
                     && shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE

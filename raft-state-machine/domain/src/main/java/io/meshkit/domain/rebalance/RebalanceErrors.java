@@ -17,8 +17,10 @@ final class RebalanceErrors {
 
     static ErrorDetail nothingToMove(String namespace) {
         return Errors.precondition(
-                "no rebalance plan was created: nothing needs to move in namespace " + namespace,
-                "To move shards anyway, specify moves to peers other than their current owners,"
+                "no rebalance plan was created: no shard that has an owner needs to move in namespace " + namespace,
+                "A plan includes a shard without an owner only if you specify its move: `omnirelay mesh shards"
+                        + " rebalance plan " + namespace + " --move SHARD=NODE`."
+                        + " To move other shards anyway, specify moves to peers other than their current owners,"
                         + " or lower the policy's tolerancePercent.");
     }
 

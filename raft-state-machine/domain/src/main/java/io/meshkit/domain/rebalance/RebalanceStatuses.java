@@ -135,6 +135,16 @@ public final class RebalanceStatuses {
                             + (snapshot.owners().ownersAreWorkers() ? "start a worker, or return one to service" : "add or uncordon a peer"));
         } else if (plan != null && Plans.isOpen(plan)) {
             summarizeOpenPlan(status, plan);
+        } else if (snapshot.unownedActiveShards() > 0
+                && hasAcceptingNode
+                && snapshot.owners().ownersAreWorkers()
+                && snapshot.policy().isManual()) {
+            setSummary(
+                    status,
+                    RebalanceState.REBALANCE_STATE_FAILED,
+                    snapshot.unownedActiveShards() + " shards have no owner, and manual mode assigns none; change the"
+                            + " policy's mode, or run: omnirelay mesh shards assign " + snapshot.namespace()
+                            + " SHARD --owner NODE");
         } else if (evictedShardCount + status.getMovingShards() > 0) {
             setSummary(
                     status,
