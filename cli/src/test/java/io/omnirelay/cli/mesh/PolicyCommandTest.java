@@ -88,6 +88,21 @@ class PolicyCommandTest {
     }
 
     @Test
+    void put_coveringAutomaticCalls_warnsAboutThoseInItsScope() {
+        registry.on("PutActionPolicy", q -> ActionPolicyMutationResponse.newBuilder()
+                .setActionPolicy(((PutActionPolicyRequest) q).getActionPolicy())
+                .build());
+        String put = "mesh policies put p --require-approvals 1 --rpc ";
+
+        Cli.Result result = run(put + "* --namespace n");
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.err()).contains("warning:", "RegisterWorker").doesNotContain("RegisterPeer", "Campaign");
+        assertThat(run(put + "Register* --cluster c").err()).contains("automatically: RegisterPeer.");
+        assertThat(run(put + "AssignShard,SetShardStatus,DeleteShard").err()).isEmpty();
+    }
+
+    @Test
     void put_withoutAVerb_isRefused() {
         Cli.Result result = run("mesh policies put p --require-reason");
 

@@ -13,6 +13,7 @@ import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.tables.PolicyTexts;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,10 +73,18 @@ public final class PoliciesCommand {
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin PolicyFields fields,
             @Mixin MutationFlags flags) {
+        ActionPolicy policy = fields.toPolicy(id, mesh.streams());
+        List<String> applicationCalls = ApplicationCalls.coveredBy(policy);
+        if (!applicationCalls.isEmpty()) {
+            mesh.streams().err().println("warning: this policy can lock applications out, because it covers calls that"
+                    + " they send automatically: " + String.join(", ", applicationCalls)
+                    + ". To exempt them, list only other RPCs with --rpc.");
+            mesh.streams().flush();
+        }
         return mesh.mutate(
                 PolicyServiceGrpc.getPutActionPolicyMethod(),
                 PutActionPolicyRequest.newBuilder()
-                        .setActionPolicy(fields.toPolicy(id, mesh.streams()))
+                        .setActionPolicy(policy)
                         .build(),
                 flags);
     }

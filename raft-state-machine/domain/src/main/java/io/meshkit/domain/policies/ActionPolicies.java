@@ -53,7 +53,7 @@ public final class ActionPolicies implements Policies {
     }
 
     /** Returns true if the policy names the RPC, exactly or by its prefix. */
-    static boolean matchesRpc(ActionPolicy policy, String rpcName) {
+    public static boolean matchesRpc(ActionPolicy policy, String rpcName) {
         // A policy on PatchConfig also covers PutConfig, which would otherwise bypass it.
         if (rpcName.equals("PutConfig") && matchesRpc(policy, "PatchConfig")) {
             return true;
