@@ -103,19 +103,20 @@ final class CommonErrors {
                 "Run the command with an administrator's credential.");
     }
 
-    static RegistryException stalled(Poller.UnmetCondition condition, Duration waited) {
-        return stoppedWaiting("nothing has changed for ", condition, waited);
+    static RegistryException stalled(Poller.UnmetCondition condition, Duration waited, String resumeOption) {
+        return stoppedWaiting("nothing has changed for ", condition, waited, resumeOption);
     }
 
-    static RegistryException timedOut(Poller.UnmetCondition condition, Duration waited) {
-        return stoppedWaiting("not done after ", condition, waited);
+    static RegistryException timedOut(Poller.UnmetCondition condition, Duration waited, String resumeOption) {
+        return stoppedWaiting("not done after ", condition, waited, resumeOption);
     }
 
-    private static RegistryException stoppedWaiting(String prefix, Poller.UnmetCondition condition, Duration waited) {
+    private static RegistryException stoppedWaiting(String prefix, Poller.UnmetCondition condition, Duration waited, String resumeOption) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 prefix + Names.format(Durations.fromMillis(waited.toMillis())) + ": " + condition.errorText(),
-                "This command has stopped, but the steps that it has started continue. To wait again, repeat the command, with a"
-                        + " longer --timeout if needed.");
+                "This command has stopped, but the steps that it has started continue. To wait again, repeat the command"
+                        + (resumeOption.isEmpty() ? "," : " with " + resumeOption + ", and")
+                        + " with a longer --timeout if needed.");
     }
 }

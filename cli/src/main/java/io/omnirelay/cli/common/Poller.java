@@ -34,11 +34,17 @@ public final class Poller {
     private final Streams streams;
     private final Progress progress;
     private final @Nullable Duration timeout;
+    private String resumeOption = "";
 
     public Poller(Streams streams, @Nullable Duration timeout) {
         this.streams = streams;
         this.progress = new Progress(streams);
         this.timeout = timeout;
+    }
+
+    /** Sets the option that a timeout's hint names, for a command that would start over if it were merely repeated. */
+    public void resumeWith(String option) {
+        resumeOption = option;
     }
 
     /** Stops the wait. May be called from any thread. */
@@ -92,8 +98,8 @@ public final class Poller {
                 long waited = now - (timeout == null ? changedNanos : startNanos);
                 if (waited >= (timeout == null ? STALL_TIMEOUT : timeout).toNanos()) {
                     throw timeout == null
-                            ? CommonErrors.stalled(unmetCondition.get(), Duration.ofNanos(waited))
-                            : CommonErrors.timedOut(unmetCondition.get(), Duration.ofNanos(waited));
+                            ? CommonErrors.stalled(unmetCondition.get(), Duration.ofNanos(waited), resumeOption)
+                            : CommonErrors.timedOut(unmetCondition.get(), Duration.ofNanos(waited), resumeOption);
                 }
                 var unused = stopped.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
             }

@@ -235,11 +235,25 @@ class DrainCommandTest {
     }
 
     @Test
+    void fleet_thatNeedsApprovals_advisesSingleDrains() {
+        registry.on("DrainPeer", q -> {
+            throw new RegistryException(RegistryException.detail(ErrorCode.FORBIDDEN, "policy p applies", "Request approval.")
+                    .setField("options.approvalId")
+                    .build());
+        });
+
+        Cli.Result result = drain("-l", "zone=a", "--exec", "true", "--yes");
+
+        assertThat(result.exitCode()).isEqualTo(3);
+        assertThat(result.err()).contains("policy p applies", "peers drain ID --request-approval");
+    }
+
+    @Test
     void fleet_whoseKilledPeerStillHasALease_stops() {
         fleet.kill();
         Cli.Result result = drain("-l", "zone=b", "--exec", "true", "--yes", "--timeout", "5s");
         assertThat(result.exitCode()).isEqualTo(6);
-        assertThat(result.err()).contains("w-4 is not back yet");
+        assertThat(result.err()).contains("1 peer: w-4", "w-4 is not back yet", "To wait again, repeat the command with --run 1,");
         assertThat(fleet.state("w-4")).isEqualTo("DRAINED");
     }
 

@@ -24,6 +24,16 @@ final class DrainErrors {
                 "The peer stays out of service. Once all members run the new version, run: omnirelay quorum upgrade finalize");
     }
 
+    static RegistryException approvalRequired(RegistryException refusal) {
+        return new RegistryException(
+                refusal.detail().toBuilder()
+                        .setHint("An approval covers one change, so drain and resume each peer by its id, without"
+                                + " --selector. For example, run `omnirelay mesh peers drain ID --request-approval`,"
+                                + " and once that is approved, `omnirelay mesh peers drain ID --approval APPROVAL`.")
+                        .build(),
+                refusal);
+    }
+
     static RegistryException notConfirmed() {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,

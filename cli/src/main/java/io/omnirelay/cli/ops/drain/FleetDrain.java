@@ -89,7 +89,14 @@ public final class FleetDrain {
         this.checks = new OptionalChecks(poller);
         this.peerDrain = new PeerDrain(session, poller);
         this.script = plan.exec() == null ? null : new OperatorScript(plan.exec(), streams);
-        this.startRevision = plan.startRevision();
+        setStartRevision(plan.startRevision());
+    }
+
+    private void setStartRevision(long revision) {
+        startRevision = revision;
+        if (plan.isRolling() && revision > 0) {
+            poller.resumeWith("--run " + revision);
+        }
     }
 
     /** Returns the ids of the peers that match the selector and still have to be drained. */
@@ -124,6 +131,9 @@ public final class FleetDrain {
                 }
             }
         } catch (RegistryException e) {
+            if (e.code() == ErrorCode.FORBIDDEN && e.detail().getField().equals("options.approvalId")) {
+                throw DrainErrors.approvalRequired(e);
+            }
             printResumeHint();
             throw e;
         }
@@ -201,7 +211,7 @@ public final class FleetDrain {
     private void beginDrain(String peer) {
         PeerMutationResponse response = peerDrain.begin(peer, options);
         if (startRevision == 0 && response.getResult().getChanged()) {
-            startRevision = response.getResult().getRevision();
+            setStartRevision(response.getResult().getRevision());
         }
         // The peer is draining, but a quorum with an unfinished upgrade will not move its shards.
         if (PeerDrain.needsManualHandover(response.getPeer())) {
