@@ -33,6 +33,7 @@ final class FakeRegion implements AutoCloseable {
     /** Knows the caller, and gives it no right. */
     volatile boolean forbids;
 
+    volatile boolean invalidated;
     volatile long fencingToken;
 
     private final String name;
@@ -50,6 +51,7 @@ final class FakeRegion implements AutoCloseable {
             ListRegionsResponse.Builder said = ListRegionsResponse.newBuilder()
                     .setRegion(name)
                     .setReplicationId("r")
+                    .setInvalidated(invalidated)
                     .setPrimary(primary);
             all.forEach(region ->
                     said.addRegions(Region.newBuilder().setName(region.name).addNodes(region.address())));

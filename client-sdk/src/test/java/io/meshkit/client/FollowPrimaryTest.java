@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -101,6 +102,14 @@ class FollowPrimaryTest {
         assertThat(read(PATIENT)).isEqualTo("us");
         assertThat(read(PATIENT.withNode("node-1"))).isEqualTo("eu");
         assertThat(client.replication().regions().getRegion()).isEqualTo("eu");
+    }
+
+    @Test
+    void readerThatStartsAtAnInvalidatedRegion_movesToThePrimary() {
+        primary(us, 22, true);
+        eu.invalidated = true;
+
+        Await.until("reads go to the primary", () -> read(PATIENT).equals("us"));
     }
 
     @Test

@@ -258,6 +258,10 @@ public final class Regions implements ApplyListener {
         return ownState.getRegion();
     }
 
+    boolean isInvalidated() {
+        return ownState.getRole() == RegionRole.REGION_ROLE_INVALIDATED;
+    }
+
     LinkIdentity identity() {
         return identity;
     }

@@ -192,6 +192,7 @@ public record ReplicationRpcHandlers(
             return list.build();
         }
         list.setRegion(regions.name())
+                .setInvalidated(regions.isInvalidated())
                 .setPrimary(topology.primaryAddress())
                 .setReplicationId(topology.record().getId());
         topology.record()

@@ -52,6 +52,7 @@ public final class Regions {
      */
     private boolean tracksMembership;
 
+    private boolean homeInvalidated;
     private boolean closed;
     private volatile ErrorDetail.Primary knownPrimary = ErrorDetail.Primary.getDefaultInstance();
     private volatile NodeRouter primary;
@@ -207,7 +208,14 @@ public final class Regions {
         }
         addressesByRegion.clear();
         response.getRegionsList().forEach(region -> addressesByRegion.put(region.getName(), region.getNodesList()));
-        return adoptPrimary(response.getPrimary());
+        boolean primaryChanged = adoptPrimary(response.getPrimary());
+        // A client that started after the failover sees no new epoch. Its reads move only once, because they come back
+        // if the primary rejects the credential.
+        if (sourceRegion == home && homeInvalidated != response.getInvalidated()) {
+            homeInvalidated = response.getInvalidated();
+            readsMustMove |= homeInvalidated && knownPrimary.getWholeRegistry() && readRegion != primary;
+        }
+        return primaryChanged;
     }
 
     /** Adopts the primary unless it is outdated. Returns true if the primary region changed. */
