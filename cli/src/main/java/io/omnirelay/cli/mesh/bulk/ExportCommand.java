@@ -80,7 +80,8 @@ public final class ExportCommand implements Callable<Integer> {
     public Integer call() {
         Streams streams = mesh.streams();
         List<RecordAdapter> kinds = new ArrayList<>(RecordAdapters.selectByListNames(onlyKinds));
-        try (Session session = Session.open(mesh.global(), streams, PAGE_TIMEOUT_DEFAULT)) {
+        // An export of an invalidated region must not continue at the primary.
+        try (Session session = Session.ofOneRegion(mesh.global(), streams, PAGE_TIMEOUT_DEFAULT)) {
             if (onlyKinds == null && QuorumLevel.isKnownToBeAtFirstLevel(session)) {
                 // At feature level 1 these kinds cannot exist, and servers of the first release have no RPC to list
                 // them.
