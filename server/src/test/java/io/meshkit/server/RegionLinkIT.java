@@ -213,7 +213,9 @@ class RegionLinkIT {
                 .hasMessageContaining("diverged");
         assertThat(dig.ask(name)).contains("SERVFAIL");
 
-        eu.client.replication().rejoin(RejoinRegionRequest.newBuilder().setOptions(WHY).build());
+        eu.client
+                .replication()
+                .rejoin(RejoinRegionRequest.newBuilder().setOptions(WHY).build());
         dig.await(name, "10.0.0.2");
     }
 

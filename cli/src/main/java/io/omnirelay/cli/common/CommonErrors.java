@@ -111,7 +111,8 @@ final class CommonErrors {
         return stoppedWaiting("not done after ", condition, waited, resumeOption);
     }
 
-    private static RegistryException stoppedWaiting(String prefix, Poller.UnmetCondition condition, Duration waited, String resumeOption) {
+    private static RegistryException stoppedWaiting(
+            String prefix, Poller.UnmetCondition condition, Duration waited, String resumeOption) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 prefix + Names.format(Durations.fromMillis(waited.toMillis())) + ": " + condition.errorText(),

@@ -12,7 +12,10 @@ public final class ShardChecks {
         List<Finding> warnings = statuses.stream()
                 .filter(status -> status.getState() == RebalanceState.REBALANCE_STATE_FAILED)
                 .map(status -> Check.SHARDS
-                        .warning("namespace " + status.getNamespace(), status.getDetail(), "Compare the shards' owners and holders")
+                        .warning(
+                                "namespace " + status.getNamespace(),
+                                status.getDetail(),
+                                "Compare the shards' owners and holders")
                         .withCommand("omnirelay mesh shards list --namespace " + status.getNamespace()))
                 .toList();
         return warnings.isEmpty() ? List.of(Check.SHARDS.ok("quorum", "no namespace reports a failure")) : warnings;

@@ -1,7 +1,6 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.client.CallSettings;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
@@ -13,7 +12,6 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.quorum.NodeHashes.NodeHash;
 import io.omnirelay.transport.internal.formats.Mapping;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -54,19 +52,27 @@ final class HashCommand implements Callable<Integer> {
             GetStateHashRequest request = session.withReadOptions(GetStateHashRequest.getDefaultInstance());
             String onlyNode = quorum.global().node();
             if (onlyNode != null && format != Format.TABLE) {
-                GetStateHashResponse hash = session.client().call(QuorumServiceGrpc.getGetStateHashMethod(), request, session.hashSettings());
+                GetStateHashResponse hash = session.client()
+                        .call(QuorumServiceGrpc.getGetStateHashMethod(), request, session.hashSettings());
                 streams.out().print(format == Format.JSON ? Json.indented(hash) + "\n" : Json.yamlWithDefaults(hash));
                 return 0;
             }
-            List<String> members = session.client().endpoints().stream().map(Endpoint::node).toList();
+            List<String> members =
+                    session.client().endpoints().stream().map(Endpoint::node).toList();
             if (onlyNode != null && !members.contains(onlyNode)) {
                 throw QuorumErrors.nodeOptionNotMember(onlyNode, members);
             }
             NodeHashes result = NodeHashes.fetch(
                     onlyNode == null ? members : List.of(onlyNode),
-                    node -> session.client().callAsync(QuorumServiceGrpc.getGetStateHashMethod(), request, session.hashSettings().withNode(node)));
+                    node -> session.client()
+                            .callAsync(
+                                    QuorumServiceGrpc.getGetStateHashMethod(),
+                                    request,
+                                    session.hashSettings().withNode(node)));
             // With --json, the output is a single document: either the hashes or the error.
-            if (result.diverged() || result.failures().isEmpty() || (format == Format.TABLE && !result.hashes().isEmpty())) {
+            if (result.diverged()
+                    || result.failures().isEmpty()
+                    || (format == Format.TABLE && !result.hashes().isEmpty())) {
                 show(result, format, streams);
             }
             if (result.diverged()) {
@@ -104,7 +110,9 @@ final class HashCommand implements Callable<Integer> {
                     .print(Json.format(format, Mapping.of("diverged", diverged).with("nodes", nodes)));
         }
         if (!result.atSameRevision()) {
-            streams.err().println("warning: nodes at different revisions were not compared. Retry when there are fewer writes.");
+            streams.err()
+                    .println(
+                            "warning: nodes at different revisions were not compared. Retry when there are fewer writes.");
         }
     }
 }

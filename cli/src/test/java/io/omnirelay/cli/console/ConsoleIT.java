@@ -279,7 +279,8 @@ class ConsoleIT {
 
             browser.awaitText("Restart that command with a valid one");
             browser.awaitText("revoked");
-            assertThat(browser.eval("document.querySelectorAll('input').length")).isEqualTo("0");
+            assertThat(browser.eval("document.querySelectorAll('input').length"))
+                    .isEqualTo("0");
         } finally {
             former.process().destroyForcibly();
         }

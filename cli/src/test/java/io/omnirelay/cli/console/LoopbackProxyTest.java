@@ -76,6 +76,8 @@ class LoopbackProxyTest {
         HttpResponse<String> response = send("POST", proxy.address() + "/meshkit/peers/a:cordon");
 
         assertThat(response.statusCode()).isEqualTo(503);
-        assertThat(response.body()).contains("\"code\":\"NO_QUORUM\"", "failed to connect").doesNotContain("Exception");
+        assertThat(response.body())
+                .contains("\"code\":\"NO_QUORUM\"", "failed to connect")
+                .doesNotContain("Exception");
     }
 }

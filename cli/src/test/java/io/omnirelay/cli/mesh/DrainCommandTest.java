@@ -237,9 +237,10 @@ class DrainCommandTest {
     @Test
     void fleet_thatNeedsApprovals_advisesSingleDrains() {
         registry.on("DrainPeer", q -> {
-            throw new RegistryException(RegistryException.detail(ErrorCode.FORBIDDEN, "policy p applies", "Request approval.")
-                    .setField("options.approvalId")
-                    .build());
+            throw new RegistryException(
+                    RegistryException.detail(ErrorCode.FORBIDDEN, "policy p applies", "Request approval.")
+                            .setField("options.approvalId")
+                            .build());
         });
 
         Cli.Result result = drain("-l", "zone=a", "--exec", "true", "--yes");
@@ -253,7 +254,8 @@ class DrainCommandTest {
         fleet.kill();
         Cli.Result result = drain("-l", "zone=b", "--exec", "true", "--yes", "--timeout", "5s");
         assertThat(result.exitCode()).isEqualTo(6);
-        assertThat(result.err()).contains("1 peer: w-4", "w-4 is not back yet", "To wait again, repeat the command with --run 1,");
+        assertThat(result.err())
+                .contains("1 peer: w-4", "w-4 is not back yet", "To wait again, repeat the command with --run 1,");
         assertThat(fleet.state("w-4")).isEqualTo("DRAINED");
     }
 
@@ -280,7 +282,9 @@ class DrainCommandTest {
                 .addShards(Shard.newBuilder().setOwnerNodeId(owner).setStatus(ShardStatus.SHARD_STATUS_ACTIVE))
                 .build();
         registry.on("ListWorkers", q -> workers);
-        registry.on("ListShards", q -> registry.requests("DrainPeer").isEmpty() ? unserved : ListShardsResponse.getDefaultInstance());
+        registry.on(
+                "ListShards",
+                q -> registry.requests("DrainPeer").isEmpty() ? unserved : ListShardsResponse.getDefaultInstance());
         Cli.Result result = drain("-l", "zone=b", "--exec", "true", "--yes", "--timeout", exitCode == 0 ? "1m" : "5s");
         assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
         assertThat(registry.requests("DrainPeer")).hasSize(drains);

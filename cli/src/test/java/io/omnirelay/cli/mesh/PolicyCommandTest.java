@@ -89,9 +89,11 @@ class PolicyCommandTest {
 
     @Test
     void put_coveringAutomaticCalls_warnsAboutThoseInItsScope() {
-        registry.on("PutActionPolicy", q -> ActionPolicyMutationResponse.newBuilder()
-                .setActionPolicy(((PutActionPolicyRequest) q).getActionPolicy())
-                .build());
+        registry.on(
+                "PutActionPolicy",
+                q -> ActionPolicyMutationResponse.newBuilder()
+                        .setActionPolicy(((PutActionPolicyRequest) q).getActionPolicy())
+                        .build());
         String put = "mesh policies put p --require-approvals 1 --rpc ";
 
         Cli.Result result = run(put + "* --namespace n");

@@ -259,7 +259,9 @@ class RebalanceCommandTest {
                         .build());
         open(PENDING);
         out("mesh shards rebalance show orders");
-        assertThat(((GetRebalancePlanRequest) registry.requests("GetRebalancePlan").getFirst()).getId())
+        assertThat(((GetRebalancePlanRequest)
+                                registry.requests("GetRebalancePlan").getFirst())
+                        .getId())
                 .isEqualTo("orders.12");
         assertThat(out("mesh shards rebalance show orders.12"))
                 .contains("1/2")

@@ -24,7 +24,8 @@ class NodeHashesTest {
 
     @Test
     void writesBetweenTheAnswers_doNotHideADivergence() {
-        NodeHashes hashes = NodeHashes.fetch(NODES, node -> hash(Math.min(++calls, 7), node.equals("c") ? "bad" : "good"));
+        NodeHashes hashes =
+                NodeHashes.fetch(NODES, node -> hash(Math.min(++calls, 7), node.equals("c") ? "bad" : "good"));
 
         assertThat(hashes.diverged()).isTrue();
     }
@@ -42,7 +43,8 @@ class NodeHashesTest {
         RegistryException down = RegistryException.of(ErrorCode.NO_QUORUM, "connection refused", "");
 
         NodeHashes hashes = NodeHashes.fetch(
-                NODES, node -> node.equals("a") ? CompletableFuture.failedFuture(down) : hash(Math.min(++calls, 3), node));
+                NODES,
+                node -> node.equals("a") ? CompletableFuture.failedFuture(down) : hash(Math.min(++calls, 3), node));
 
         assertThat(hashes.failures()).containsExactly(down);
         assertThat(hashes.diverged()).isTrue();

@@ -94,7 +94,8 @@ public final class DiskGate {
 
     private String describeShortage() {
         return Quantities.formatMiB(freeBytes) + " free, less than storage.free-bytes-min ("
-                + Quantities.formatMiB(freeBytesMin.getAsLong()) + ") plus " + Quantities.formatMiB(compactionBytes) + " for compactions";
+                + Quantities.formatMiB(freeBytesMin.getAsLong()) + ") plus " + Quantities.formatMiB(compactionBytes)
+                + " for compactions";
     }
 
     /** Returns the bytes reserved for compactions, in addition to the configured minimum. */

@@ -152,7 +152,8 @@ record HandshakeChecks(List<String> problems, List<String> notices) {
         } catch (CertificateException e) {
             // Released versions of omnirelay doctor match this text, so it must not change.
             // Doctor recognizes the prefix, and its released versions the wording.
-        notices.add("skipped: " + setting + ": no TLS handshake was tried, because the certificate is not valid now");
+            notices.add(
+                    "skipped: " + setting + ": no TLS handshake was tried, because the certificate is not valid now");
             return false;
         }
     }

@@ -118,7 +118,8 @@ final class EnvoyClusters {
                     .get(priority)
                     .forEach(instance -> endpointsByLocation
                             .computeIfAbsent(instance.location(), unused -> new ArrayList<>())
-                            .add(endpoint(instance.target().host(), instance.target().port())));
+                            .add(endpoint(
+                                    instance.target().host(), instance.target().port())));
             for (Map.Entry<Location, List<LbEndpoint>> location : endpointsByLocation.entrySet()) {
                 assignment.addEndpoints(
                         locality(location.getKey(), location.getValue()).setPriority(priority));
@@ -152,8 +153,7 @@ final class EnvoyClusters {
     }
 
     private static LbEndpoint endpoint(String ip, int port) {
-        SocketAddress.Builder socket =
-                SocketAddress.newBuilder().setAddress(ip).setPortValue(port);
+        SocketAddress.Builder socket = SocketAddress.newBuilder().setAddress(ip).setPortValue(port);
         return LbEndpoint.newBuilder()
                 .setEndpoint(
                         Endpoint.newBuilder().setAddress(Address.newBuilder().setSocketAddress(socket)))

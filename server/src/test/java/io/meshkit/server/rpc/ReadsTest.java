@@ -228,7 +228,10 @@ class ReadsTest {
         replica.apply(Command.newBuilder()
                 .setPrincipal("tester")
                 .setGrantAccess(GrantAccessRequest.newBuilder()
-                        .setBinding(Binding.newBuilder().setPrincipal("bob").setRole("mesh.operate").addNamespaces("orders"))
+                        .setBinding(Binding.newBuilder()
+                                .setPrincipal("bob")
+                                .setRole("mesh.operate")
+                                .addNamespaces("orders"))
                         .setOptions(MutationOptions.newBuilder().setRequestId("r-bob")))
                 .build());
 
@@ -242,8 +245,14 @@ class ReadsTest {
 
     private <Q extends Message, R extends Message> String hintForBob(MethodDescriptor<Q, R> method, Q request) {
         try (var view = replica.snapshot()) {
-            return catchThrowableOfType(RegistryException.class, () -> TestAccess.rights(replica)
-                            .requireFilter(view, TestAccess.principal("bob", Scope.SCOPE_READ), Rpc.of(method).access(), request))
+            return catchThrowableOfType(
+                            RegistryException.class,
+                            () -> TestAccess.rights(replica)
+                                    .requireFilter(
+                                            view,
+                                            TestAccess.principal("bob", Scope.SCOPE_READ),
+                                            Rpc.of(method).access(),
+                                            request))
                     .detail()
                     .getHint();
         }

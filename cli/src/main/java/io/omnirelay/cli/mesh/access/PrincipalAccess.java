@@ -116,9 +116,12 @@ final class PrincipalAccess {
                         options);
             }
             streams.out()
-                    .println((flags.changesNothing() ? "dry run, would revoke " : "revoked ") + bindings.size()
-                            + (bindings.size() == 1 ? " binding and " : " bindings and ") + tokens.size()
-                            + (tokens.size() == 1 ? " token of " : " tokens of ") + principal);
+                    .println((flags.changesNothing() ? "dry run, would revoke " : "revoked ")
+                            + bindings.size()
+                            + (bindings.size() == 1 ? " binding and " : " bindings and ")
+                            + tokens.size()
+                            + (tokens.size() == 1 ? " token of " : " tokens of ")
+                            + principal);
         }
         return 0;
     }

@@ -181,8 +181,8 @@ public final class TeamCommand implements Callable<Integer> {
                             .setPrincipal(principal)
                             .setTtl(Durations.fromMillis(validity.toMillis()))
                             .setRenewable(isRenewable)
-                            .setDescription(
-                                    PrincipalAccess.GRANT_MARKER + (accessKind == null ? " --lock" : " --as " + accessKind))
+                            .setDescription(PrincipalAccess.GRANT_MARKER
+                                    + (accessKind == null ? " --lock" : " --as " + accessKind))
                             .build(),
                     options());
             try {

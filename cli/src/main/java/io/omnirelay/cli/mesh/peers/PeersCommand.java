@@ -262,7 +262,9 @@ public final class PeersCommand {
                 return 0;
             }
             if (!peers.isEmpty()) {
-                streams.err().println(peers.size() + (peers.size() == 1 ? " peer: " : " peers: ") + String.join(", ", peers));
+                streams.err()
+                        .println(
+                                peers.size() + (peers.size() == 1 ? " peer: " : " peers: ") + String.join(", ", peers));
                 streams.err().flush();
                 flags.confirm("drain", selector, streams);
             }

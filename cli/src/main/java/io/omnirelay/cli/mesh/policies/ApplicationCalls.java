@@ -9,7 +9,8 @@ import java.util.List;
 final class ApplicationCalls {
     private static final List<String> IN_NAMESPACE =
             List.of("RegisterWorker", "ClaimShards", "ReleaseShards", "RetireWorker", "RemoveWorker");
-    private static final List<String> IN_CLUSTER = List.of("RegisterPeer", "LeavePeer", "DeregisterPeer", "Join", "RenewCertificate");
+    private static final List<String> IN_CLUSTER =
+            List.of("RegisterPeer", "LeavePeer", "DeregisterPeer", "Join", "RenewCertificate");
     private static final List<String> UNSCOPED = List.of("Campaign", "Resign", "RenewToken");
 
     private ApplicationCalls() {}
@@ -25,6 +26,8 @@ final class ApplicationCalls {
         if (policy.getClustersCount() == 0 && policy.getNamespacesCount() == 0) {
             rpcs.addAll(UNSCOPED);
         }
-        return rpcs.stream().filter(rpc -> ActionPolicies.matchesRpc(policy, rpc)).toList();
+        return rpcs.stream()
+                .filter(rpc -> ActionPolicies.matchesRpc(policy, rpc))
+                .toList();
     }
 }

@@ -76,16 +76,16 @@ public final class PoliciesCommand {
         ActionPolicy policy = fields.toPolicy(id, mesh.streams());
         List<String> applicationCalls = ApplicationCalls.coveredBy(policy);
         if (!applicationCalls.isEmpty()) {
-            mesh.streams().err().println("warning: this policy can lock applications out, because it covers calls that"
-                    + " they send automatically: " + String.join(", ", applicationCalls)
-                    + ". To exempt them, list only other RPCs with --rpc.");
+            mesh.streams()
+                    .err()
+                    .println("warning: this policy can lock applications out, because it covers calls that"
+                            + " they send automatically: " + String.join(", ", applicationCalls)
+                            + ". To exempt them, list only other RPCs with --rpc.");
             mesh.streams().flush();
         }
         return mesh.mutate(
                 PolicyServiceGrpc.getPutActionPolicyMethod(),
-                PutActionPolicyRequest.newBuilder()
-                        .setActionPolicy(policy)
-                        .build(),
+                PutActionPolicyRequest.newBuilder().setActionPolicy(policy).build(),
                 flags);
     }
 

@@ -287,7 +287,9 @@ public final class RebalanceCommand {
     }
 
     @Command(description = "Shows a plan: its moves with their reasons, and what each node has before and after.")
-    int show(@Parameters(paramLabel = "PLAN", description = "The plan's id, or a namespace for its newest plan.") String plan) {
+    int show(
+            @Parameters(paramLabel = "PLAN", description = "The plan's id, or a namespace for its newest plan.")
+                    String plan) {
         String id;
         try (Session session = shards.mesh.session()) {
             id = PlanSelector.openOrNewest(session, plan);

@@ -139,7 +139,9 @@ public final class FleetDrain {
         }
         return poller.isStopped()
                 ? Optional.empty()
-                : Optional.of(peers.stream().flatMap(peer -> find(successorIds.getOrDefault(peer, peer)).stream()).toList());
+                : Optional.of(peers.stream()
+                        .flatMap(peer -> find(successorIds.getOrDefault(peer, peer)).stream())
+                        .toList());
     }
 
     /** Returns the peer, or empty if it has been deleted. */
@@ -149,7 +151,9 @@ public final class FleetDrain {
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.FORBIDDEN) {
                 // A limited credential gets this error for a missing peer too.
-                return selector.peers(session).stream().filter(peer -> peer.getId().equals(id)).findFirst();
+                return selector.peers(session).stream()
+                        .filter(peer -> peer.getId().equals(id))
+                        .findFirst();
             }
             if (e.code() != ErrorCode.NOT_FOUND) {
                 throw e;
@@ -230,7 +234,8 @@ public final class FleetDrain {
             if (peerDrain.await(batch) && servedShards.await(batch)) {
                 printStatus("drained: " + String.join(", ", batch));
                 List<Peer> drainedPeers = batch.stream().map(peerDrain::get).toList();
-                idsBeforeMaintenance = selector.peers(session).stream().map(Peer::getId).collect(Collectors.toSet());
+                idsBeforeMaintenance =
+                        selector.peers(session).stream().map(Peer::getId).collect(Collectors.toSet());
                 resumePeers(drainedPeers, runMaintenance(batch));
             }
         }
@@ -291,13 +296,15 @@ public final class FleetDrain {
     /** Returns empty once one of the peers is running again, and records its successor. */
     private Optional<UnmetCondition> checkAnyIsBack(List<Peer> waiting, LeaseRenewals renewals) {
         for (Peer peer : waiting) {
-            Optional<Peer> successor = possibleSuccessors(peer).filter(renewals::isRenewing).findFirst();
+            Optional<Peer> successor =
+                    possibleSuccessors(peer).filter(renewals::isRenewing).findFirst();
             if (successor.isPresent()) {
                 successorIds.put(peer.getId(), successor.get().getId());
                 return Optional.empty();
             }
         }
-        String message = waiting.getFirst().getId() + " is not back yet: waiting for it or a replacement to renew its lease";
+        String message =
+                waiting.getFirst().getId() + " is not back yet: waiting for it or a replacement to renew its lease";
         return Optional.of(new UnmetCondition(message, message));
     }
 

@@ -45,7 +45,10 @@ final class LeaseRenewals {
                     "they renew their leases too rarely");
             return true;
         }
-        return checks.read("that peers renew their leases", () -> hasRenewed(peer.getLease().getId())).orElse(true);
+        return checks.read(
+                        "that peers renew their leases",
+                        () -> hasRenewed(peer.getLease().getId()))
+                .orElse(true);
     }
 
     private boolean hasRenewed(long id) {

@@ -200,8 +200,10 @@ public final class PeerDrain {
             StringJoiner text = new StringJoiner("; ");
             heldCounts.forEach((namespace, count) ->
                     text.add(firstPeer + " has not released " + formatShardCount(count) + " of " + namespace + " yet"));
-            ownedCounts.forEach((namespace, count) -> text.add("no other owner yet for " + formatShardCount(count)
-                    + " of " + namespace + checks.read("the rebalancing of " + namespace, () -> rebalanceDetail(namespace)).orElse("")));
+            ownedCounts.forEach((namespace, count) ->
+                    text.add("no other owner yet for " + formatShardCount(count) + " of " + namespace
+                            + checks.read("the rebalancing of " + namespace, () -> rebalanceDetail(namespace))
+                                    .orElse("")));
             return new UnmetCondition(
                     Progress.formatBar(label, totalWork - remainingWork, totalWork) + "  " + text,
                     text.length() == 0 ? firstPeer + " has no shards, and is not drained yet" : text.toString());

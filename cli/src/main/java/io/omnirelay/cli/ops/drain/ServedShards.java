@@ -24,7 +24,8 @@ final class ServedShards {
     private static final int POLLS_MIN = 3;
 
     private static final String PROGRESS_TEXT = "waiting until the workers serve all their shards";
-    private static final PageRequest PAGE = PageRequest.newBuilder().setSize(500).build();
+    private static final PageRequest PAGE =
+            PageRequest.newBuilder().setSize(500).build();
 
     private final Session session;
     private final Poller poller;
@@ -37,7 +38,8 @@ final class ServedShards {
         this.session = session;
         this.poller = poller;
         this.checks = checks;
-        this.namespaces = checks.read("that workers serve their shards", () -> namespacesOf(peers)).orElse(Set.of());
+        this.namespaces = checks.read("that workers serve their shards", () -> namespacesOf(peers))
+                .orElse(Set.of());
     }
 
     private Set<String> namespacesOf(List<String> peers) {
@@ -56,7 +58,8 @@ final class ServedShards {
         servedPolls = 0;
         return poller.await(() -> {
             for (String namespace : namespaces) {
-                Set<String> owners = checks.read("that the shards of " + namespace + " are served", () -> ownersOfUnserved(namespace))
+                Set<String> owners = checks.read(
+                                "that the shards of " + namespace + " are served", () -> ownersOfUnserved(namespace))
                         .orElseGet(TreeSet::new);
                 ignoredOwners.forEach(owners::remove);
                 if (!owners.isEmpty()) {
@@ -78,7 +81,10 @@ final class ServedShards {
         return session.client()
                 .pages(
                         ShardServiceGrpc.getListShardsMethod(),
-                        session.withReadOptions(ListShardsRequest.newBuilder().setPage(PAGE).setNamespace(namespace).build()),
+                        session.withReadOptions(ListShardsRequest.newBuilder()
+                                .setPage(PAGE)
+                                .setNamespace(namespace)
+                                .build()),
                         session.settings())
                 .records(Shard.class)
                 .filter(shard -> shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE && !shard.hasHolder())
@@ -91,7 +97,10 @@ final class ServedShards {
         return session.client()
                 .pages(
                         OwnershipServiceGrpc.getListWorkersMethod(),
-                        session.withReadOptions(ListWorkersRequest.newBuilder().setPage(PAGE).setNamespace(namespace).build()),
+                        session.withReadOptions(ListWorkersRequest.newBuilder()
+                                .setPage(PAGE)
+                                .setNamespace(namespace)
+                                .build()),
                         session.settings())
                 .records(Worker.class);
     }

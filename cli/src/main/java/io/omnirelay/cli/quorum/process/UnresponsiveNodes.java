@@ -25,8 +25,8 @@ public record UnresponsiveNodes(Layout layout, String upCommandLine) {
                     + " omnirelay server run --config FILE");
     private static final CommandHint SILENT_NODE_HINT = CommandHint.withoutCommand(
             "Check the node's host and the network. If its process is running, it may be starting or frozen.");
-    private static final CommandHint STILL_STARTING_HINT =
-            CommandHint.withoutCommand("A node that is running but does not answer may be starting, or copying lost data from the other members."
+    private static final CommandHint STILL_STARTING_HINT = CommandHint.withoutCommand(
+            "A node that is running but does not answer may be starting, or copying lost data from the other members."
                     + " If its log shows neither, retry with a longer --timeout. If it stays silent, it is frozen: kill it, and start it again.");
 
     public QuorumView explain(QuorumView view) {

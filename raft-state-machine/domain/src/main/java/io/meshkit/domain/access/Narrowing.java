@@ -126,7 +126,10 @@ record Narrowing(
 
     private static void setFirst(Message.Builder request, String name, List<String> values) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName(name);
-        if (field != null && !field.isRepeated() && field.getType() == FieldDescriptor.Type.STRING && !values.isEmpty()) {
+        if (field != null
+                && !field.isRepeated()
+                && field.getType() == FieldDescriptor.Type.STRING
+                && !values.isEmpty()) {
             request.setField(field, values.getFirst());
         }
     }

@@ -132,7 +132,9 @@ public final class RebalanceStatuses {
                     RebalanceState.REBALANCE_STATE_FAILED,
                     (status.getUnownedShards() + evictedShardCount)
                             + " shards need another owner, and no node can take them; "
-                            + (snapshot.owners().ownersAreWorkers() ? "start a worker, or return one to service" : "add or uncordon a peer"));
+                            + (snapshot.owners().ownersAreWorkers()
+                                    ? "start a worker, or return one to service"
+                                    : "add or uncordon a peer"));
         } else if (plan != null && Plans.isOpen(plan)) {
             summarizeOpenPlan(status, plan);
         } else if (snapshot.unownedActiveShards() > 0
