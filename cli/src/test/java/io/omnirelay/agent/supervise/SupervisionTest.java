@@ -246,6 +246,7 @@ class SupervisionTest {
         }
 
         assertThatThrownBy(exit::get).hasMessageContaining("the command was stopped");
+        assertThat(log).contains("stopping the command, because lock lost could not be renewed");
         assertThat(Processes.runs(file("pid"))).isFalse();
     }
 

@@ -198,6 +198,9 @@ public final class LockRun implements WrappedRun {
                 forwardSignal(tree);
             }
             boolean isLockLost = !tree.hasExited();
+            if (isLockLost) {
+                log.accept("stopping the command, because lock " + scope + " could not be renewed");
+            }
             // This also stops the processes that an exited command has left behind.
             if (tree.isRunning()) {
                 tree.signalAll("TERM");
