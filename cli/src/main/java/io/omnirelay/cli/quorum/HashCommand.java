@@ -28,7 +28,7 @@ import picocli.CommandLine.ParentCommand;
         exitCodeList = {
             "0:All nodes answered, and those at the same revision have the same hashes.",
             "1:The hashes differ: the state has diverged.",
-            "9:A node did not answer; the others agree."
+            "9:A node did not answer; those at the same revision agree."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class HashCommand implements Callable<Integer> {
@@ -69,10 +69,7 @@ final class HashCommand implements Callable<Integer> {
                                     QuorumServiceGrpc.getGetStateHashMethod(),
                                     request,
                                     session.hashSettings().withNode(node)));
-            // With --json, the output is a single document: either the hashes or the error.
-            if (result.diverged()
-                    || result.failures().isEmpty()
-                    || (format == Format.TABLE && !result.hashes().isEmpty())) {
+            if (!result.hashes().isEmpty()) {
                 show(result, format, streams);
             }
             if (result.diverged()) {
@@ -107,7 +104,7 @@ final class HashCommand implements Callable<Integer> {
                             .with("contentHash", hashed.hash().getContentHash()))
                     .toList();
             streams.out()
-                    .print(Json.format(format, Mapping.of("diverged", diverged).with("nodes", nodes)));
+                    .print(Json.format(format, Mapping.of("diverged", diverged).with("sameRevision", result.atSameRevision()).with("nodes", nodes)));
         }
         if (!result.atSameRevision()) {
             streams.err()
