@@ -67,7 +67,7 @@ public final class HttpsListener {
                     protected void initChannel(Channel channel) {
                         connections.add(channel);
                         channel.closeFuture().addListener(closed -> connections.remove(channel));
-                        SslHandler ssl = tls.current().newHandler(channel.alloc());
+                        SslHandler ssl = tls.newHandler(channel.alloc());
                         ssl.setHandshakeTimeoutMillis(limits.handshakeTimeout().toMillis());
                         // A client that has stopped reading would otherwise delay the close.
                         ssl.setCloseNotifyFlushTimeoutMillis(FORCE_CLOSE_TIMEOUT.toMillis());

@@ -4,6 +4,7 @@ import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.omnirelay.transport.ClientCertificates;
 import io.omnirelay.transport.ServerTls;
+import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public final class ListenerTls {
 
     private final Modes modes;
     private final boolean withQuic;
+    private final SecureRandom random = new SecureRandom();
     private volatile Contexts current;
 
     /**
@@ -58,7 +60,7 @@ public final class ListenerTls {
     }
 
     /**
-     * Returns the context for a new QUIC connection.
+     * Returns the context for a new QUIC connection, which cannot resume an earlier session.
      *
      * @throws IllegalStateException if QUIC is disabled
      */
@@ -67,6 +69,7 @@ public final class ListenerTls {
         if (context == null) {
             throw new IllegalStateException("QUIC is not available");
         }
+        SessionTickets.invalidate(context, random);
         return context;
     }
 }

@@ -3,6 +3,7 @@ package io.omnirelay.transport.tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -44,12 +45,20 @@ public final class ReloadableSslContext extends SslContext {
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator alloc) {
-        return current().newEngine(alloc);
+        return SessionTickets.disable(current().newEngine(alloc));
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator alloc, String peerHost, int peerPort) {
-        return current().newEngine(alloc, peerHost, peerPort);
+        return SessionTickets.disable(current().newEngine(alloc, peerHost, peerPort));
+    }
+
+    /** Delegates, because BoringSSL's context gives its own handlers a faster engine. This class never uses StartTLS. */
+    @Override
+    protected SslHandler newHandler(ByteBufAllocator alloc, boolean startTls) {
+        SslHandler handler = current().newHandler(alloc);
+        SessionTickets.disable(handler.engine());
+        return handler;
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http3.Http3Headers;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TlsMaterial;
@@ -48,11 +49,15 @@ public final class RawHttp3 implements AutoCloseable {
 
     /** @param name that is asked for, and must be in the certificate */
     public RawHttp3(int port, TlsMaterial tls, String name) throws Exception {
+        this(port, QuicTls.client(tls), name);
+    }
+
+    public RawHttp3(int port, QuicSslContext tls, String name) throws Exception {
         socket = new Bootstrap()
                 .group(group)
                 .channel(NioDatagramChannel.class)
                 .handler(Http3.newQuicClientCodecBuilder()
-                        .sslEngineProvider(quic -> QuicTls.client(tls).newEngine(quic.alloc(), name, port))
+                        .sslEngineProvider(quic -> tls.newEngine(quic.alloc(), name, port))
                         .maxIdleTimeout(10, TimeUnit.SECONDS)
                         .initialMaxData(1 << 20)
                         .initialMaxStreamDataBidirectionalLocal(STREAM_WINDOW_BYTES)

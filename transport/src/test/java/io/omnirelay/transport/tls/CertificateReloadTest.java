@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.codec.quic.QuicSslContext;
+import io.netty.handler.codec.quic.QuicSslContextBuilder;
+import io.netty.handler.ssl.SslContext;
 import io.omnirelay.pki.Credential;
 import io.omnirelay.pki.TestAuthority;
 import io.omnirelay.test.v1.BehaveRequest;
@@ -18,6 +23,7 @@ import io.omnirelay.transport.http3.RawHttp3;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
@@ -27,6 +33,7 @@ import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** New certificates on a server and in a client, while connections exist. */
@@ -186,6 +193,45 @@ class CertificateReloadTest {
                         .getText();
                 assertThat(caller).startsWith(BOB);
             }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"https,false", "grpc,false", "http3,false", "http3,true"})
+    void clientThatResumesSessions_isKnownByItsNewCertificate(String transport, boolean selectsByName) throws Exception {
+        if (selectsByName) {
+            library.server.reload(new ServerTls(
+                    TestAuthority.material(first, ca.pem()), List.of(TestAuthority.material(second, ca.pem()))));
+        }
+        ReloadableManagers keys = new ReloadableManagers(ServerTls.of(TestAuthority.material(first, ca.pem())));
+        SslContext tcp = GrpcSslContexts.forClient()
+                .keyManager(keys.keyManager())
+                .trustManager(keys.trustManager())
+                .build();
+        QuicSslContext quic = QuicSslContextBuilder.forClient()
+                .keyManager(keys.keyManager(), null)
+                .trustManager(PemMaterial.certificates(ca.pem()))
+                .applicationProtocols("h3")
+                .build();
+        int port = transport.equals("grpc") ? library.server.grpcPort() : library.server.httpsPort();
+        for (String name : List.of(ALICE, BOB)) {
+            keys.replace(ServerTls.of(TestAuthority.material(ca.client(DAY, name), ca.pem())));
+            assertThat(transport.equals("http3") ? whoOverQuic(quic, port) : whoOverTcp(tcp, port)).contains(name);
+        }
+    }
+
+    private static String whoOverQuic(QuicSslContext tls, int port) throws Exception {
+        try (RawHttp3 raw = new RawHttp3(port, tls, "localhost")) {
+            return raw.post("/library:behave", "{\"what\": \"who\"}").body();
+        }
+    }
+
+    private static String whoOverTcp(SslContext tls, int port) {
+        ManagedChannel channel = NettyChannelBuilder.forAddress("localhost", port).sslContext(tls).build();
+        try {
+            return who(channel);
         } finally {
             channel.shutdownNow();
         }
