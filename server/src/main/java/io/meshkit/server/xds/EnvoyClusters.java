@@ -121,8 +121,13 @@ final class EnvoyClusters {
                             .add(endpoint(
                                     instance.target().host(), instance.target().port())));
             for (Map.Entry<Location, List<LbEndpoint>> location : endpointsByLocation.entrySet()) {
-                assignment.addEndpoints(
-                        locality(location.getKey(), location.getValue()).setPriority(priority));
+                LocalityLbEndpoints.Builder group = locality(location.getKey(), location.getValue());
+                // grpc-java keeps only the last group of each locality, whatever its priority. Priority 0 has no
+                // sub-zone, because Envoy's zone-aware routing compares its localities with the client's.
+                if (priority > 0) {
+                    group.getLocalityBuilder().setSubZone("priority-" + priority);
+                }
+                assignment.addEndpoints(group.setPriority(priority));
             }
         }
         return assignment.build().toByteString();
