@@ -10,9 +10,16 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.JoinTicket;
+import io.meshkit.client.Joiner;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.Renewer;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.testing.Await;
+import io.meshkit.v1.IssueJoinTokenRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.ReadLevel;
@@ -22,10 +29,13 @@ import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.OmniRelayChannel;
 import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.internal.HealthChecks;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +47,13 @@ class ServingTest {
 
     @TempDir
     Path directory;
+
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    @AfterEach
+    void closeChannels() {
+        channels.forEach(ManagedChannel::shutdownNow);
+    }
 
     private static boolean is(ServingStatus status, ManagedChannel channel) {
         try {
@@ -87,6 +104,52 @@ class ServingTest {
     }
 
     @Test
+    void connectionWhoseCertificateIsRevoked_isClosedOnEveryTransport_andThatOfItsRenewalStays() throws Exception {
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 1, Map.of());
+                MeshKitClient admin = quorum.clientBuilder(ADMIN_TOKEN).build()) {
+            QuorumFiles.Member member = quorum.member(NODE);
+            String id = "spiffe://" + quorum.files().clusterId() + "/workload/gateway/a";
+            String ticket = admin.bootstrap()
+                    .issueToken(IssueJoinTokenRequest.newBuilder().setRole("gateway").setSpiffeId(id).build())
+                    .getSecret();
+            Path files = directory.resolve("workload");
+            new Joiner(List.of(new Endpoint(NODE, "127.0.0.1", member.https(), member.grpc())))
+                    .join(JoinTicket.parse(ticket), new Joiner.Wish(id, null, Map.of()))
+                    .writeTo(files);
+            Renewer renewer = new Renewer(files);
+            String serial = renewer.certificate().getSerialNumber().toString(16);
+            List<ManagedChannel> old = connect(member, material(files));
+            renewer.renew(null);
+            List<ManagedChannel> renewed = connect(member, material(files));
+
+            admin.bootstrap().revokeCertificate(serial);
+
+            Await.until(() -> old.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
+            assertThat(renewed).allMatch(channel -> channel.getState(false) == ConnectivityState.READY);
+        }
+    }
+
+    private static TlsMaterial material(Path files) throws IOException {
+        ClientContext context = ClientContext.load(files);
+        return TlsMaterial.fromFiles(context.certificate(), context.key(), context.ca());
+    }
+
+    /** Connects over every transport. */
+    private List<ManagedChannel> connect(QuorumFiles.Member member, TlsMaterial tls) {
+        List<ManagedChannel> connected = List.of(
+                OmniRelayChannel.builder("127.0.0.1", member.grpc()).tls(tls).build(),
+                OmniRelayChannel.builder("127.0.0.1", member.https()).tls(tls).build(),
+                Http3Channel.builder("127.0.0.1", member.https()).tls(tls).build());
+        channels.addAll(connected);
+        for (ManagedChannel channel : connected) {
+            Await.until(() -> is(ServingStatus.SERVING, channel));
+            // An open stream keeps the connection from being closed as idle.
+            HealthGrpc.newBlockingStub(channel).watch(HealthCheckRequest.getDefaultInstance()).next();
+        }
+        return connected;
+    }
+
+    @Test
     void connectionWhoseCertificateHasExpired_isClosedOnEveryTransport_andOthersStay() throws Exception {
         try (TestQuorum quorum = TestQuorum.inJvm(directory, 1, Map.of())) {
             QuorumFiles.Member member = quorum.member(NODE);
@@ -95,33 +158,15 @@ class ServingTest {
                     credential.certificatePem(),
                     credential.privateKeyPem(),
                     quorum.files().clientCaPem());
-            List<ManagedChannel> expiring = List.of(
-                    OmniRelayChannel.builder("127.0.0.1", member.grpc())
-                            .tls(tls)
-                            .build(),
-                    OmniRelayChannel.builder("127.0.0.1", member.https())
-                            .tls(tls)
-                            .build(),
-                    Http3Channel.builder("127.0.0.1", member.https()).tls(tls).build());
-            try {
-                for (ManagedChannel channel : expiring) {
-                    Await.until(() -> is(ServingStatus.SERVING, channel));
-                    // An open stream keeps the connection from being closed as idle.
-                    HealthGrpc.newBlockingStub(channel)
-                            .watch(HealthCheckRequest.getDefaultInstance())
-                            .next();
-                }
-                ManagedChannel withoutCertificate = quorum.channel(NODE);
-                Await.until(() -> is(ServingStatus.SERVING, withoutCertificate));
+            List<ManagedChannel> expiring = connect(member, tls);
+            ManagedChannel withoutCertificate = quorum.channel(NODE);
+            Await.until(() -> is(ServingStatus.SERVING, withoutCertificate));
 
-                quorum.clock(NODE).advance(Duration.ofDays(2));
+            quorum.clock(NODE).advance(Duration.ofDays(2));
 
-                Await.until(() ->
-                        expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
-                assertThat(withoutCertificate.getState(false)).isEqualTo(ConnectivityState.READY);
-            } finally {
-                expiring.forEach(ManagedChannel::shutdownNow);
-            }
+            Await.until(() ->
+                    expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
+            assertThat(withoutCertificate.getState(false)).isEqualTo(ConnectivityState.READY);
         }
     }
 }

@@ -7,6 +7,8 @@ import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.pki.PeerIdentity;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -64,6 +66,17 @@ public final class Authenticator {
     /** Returns true if the caller presents no credential that could be valid now. */
     public boolean isAnonymous(PresentedCredentials credentials) {
         return credentials.hasNoUsableCredential(accessState.clock().instant());
+    }
+
+    /** Returns true if the local replica has a revocation for this otherwise valid client certificate. */
+    public boolean isRevoked(X509Certificate certificate) {
+        try {
+            return authenticate(new PresentedCredentials(null, PeerIdentity.of(certificate)))
+                    .filter(caller -> accessState.grants(caller).checkCredential(accessState.clock().millis()) != null)
+                    .isPresent();
+        } catch (AuthenticationProvider.RefusedException e) {
+            return false;
+        }
     }
 
     /**

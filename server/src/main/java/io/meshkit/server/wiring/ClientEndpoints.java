@@ -1,5 +1,6 @@
 package io.meshkit.server.wiring;
 
+import io.meshkit.server.access.Authenticator;
 import io.meshkit.server.admission.ConnectionBurst;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
@@ -107,9 +108,9 @@ final class ClientEndpoints implements AutoCloseable {
     }
 
     /** Starts the task that sets the gRPC health status to NOT_SERVING while this node cannot serve clients. */
-    ServingStatusMonitor watchServing(NodeServices nodeServices, NodeClock clock, ServerConfig config) {
+    ServingStatusMonitor watchServing(NodeServices nodeServices, Authenticator authenticator, NodeClock clock, ServerConfig config) {
         long electionMs = config.raft().timeouts().electionMax().toMillis();
-        return new ServingStatusMonitor(server, nodeServices.replica(), nodeServices.readiness(), clock, electionMs)
+        return new ServingStatusMonitor(server, nodeServices.replica(), nodeServices.readiness(), authenticator, clock, electionMs)
                 .start();
     }
 

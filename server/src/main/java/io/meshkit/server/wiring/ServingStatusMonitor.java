@@ -1,13 +1,16 @@
 package io.meshkit.server.wiring;
 
+import com.google.common.collect.MapMaker;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.access.Authenticator;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.rpc.status.Readiness;
 import io.omnirelay.transport.OmniRelayServer;
 import io.omnirelay.transport.internal.HealthChecks;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A periodic task that steers clients away from a node that cannot serve them. It sets the gRPC health status to
  * NOT_SERVING while the node is starting, stopping, partitioned from the quorum or blocked by its disk. It also sends
- * GOAWAY on all connections when the node becomes partitioned, and on those whose client certificate has expired.
+ * GOAWAY on all connections when the node becomes partitioned, and on those whose client certificate has expired or
+ * was revoked, so that the client reconnects with its current one.
  */
 final class ServingStatusMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServingStatusMonitor.class);
@@ -29,10 +33,18 @@ final class ServingStatusMonitor implements AutoCloseable {
     private final OmniRelayServer server;
     private final Replica replica;
     private final Readiness readiness;
+    private final Authenticator authenticator;
     private final NodeClock clock;
     private final long partitionedAfterMs;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("serving").daemon().factory());
+
+    /**
+     * Whether the certificate of each open connection is revoked. The I/O threads add the certificates, and the timer
+     * looks them up, because that may read the disk.
+     */
+    private final Map<X509Certificate, Boolean> revoked = new MapMaker().weakKeys().makeMap();
+
     private long checkCount;
     private long leaderlessMs;
     private boolean partitioned;
@@ -44,10 +56,11 @@ final class ServingStatusMonitor implements AutoCloseable {
      *     election
      */
     ServingStatusMonitor(
-            OmniRelayServer server, Replica replica, Readiness readiness, NodeClock clock, long partitionedAfterMs) {
+            OmniRelayServer server, Replica replica, Readiness readiness, Authenticator authenticator, NodeClock clock, long partitionedAfterMs) {
         this.server = server;
         this.replica = replica;
         this.readiness = readiness;
+        this.authenticator = authenticator;
         this.clock = clock;
         this.partitionedAfterMs = partitionedAfterMs;
     }
@@ -89,14 +102,16 @@ final class ServingStatusMonitor implements AutoCloseable {
         }
         if (++checkCount % CHECKS_PER_CERTIFICATE_CHECK == 0) {
             Instant now = clock.instant();
-            server.drainConnections(session -> hasExpired(session, now));
+            revoked.replaceAll((certificate, unused) -> authenticator.isRevoked(certificate));
+            server.drainConnections(session -> isExpiredOrRevoked(session, now));
         }
     }
 
-    private static boolean hasExpired(SSLSession session, Instant now) {
+    private boolean isExpiredOrRevoked(SSLSession session, Instant now) {
         try {
             return session.getPeerCertificates()[0] instanceof X509Certificate certificate
-                    && certificate.getNotAfter().toInstant().isBefore(now);
+                    && (certificate.getNotAfter().toInstant().isBefore(now)
+                            || revoked.computeIfAbsent(certificate, unused -> false));
         } catch (SSLPeerUnverifiedException e) {
             return false;
         }
