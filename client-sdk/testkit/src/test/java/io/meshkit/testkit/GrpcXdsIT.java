@@ -36,18 +36,23 @@ import io.meshkit.v1.Service;
 import io.meshkit.v1.Shard;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** grpc-java's own xDS client calls real servers by name. The registry runs from the jars as they are shipped. */
 @RegistryTest
@@ -66,13 +71,15 @@ class GrpcXdsIT {
 
     private final List<Server> servers = new ArrayList<>();
     private MeshKitClient client;
+    private Path tokenFile;
     private XdsNameResolverProvider resolver;
     private ManagedChannel channel;
 
     @BeforeEach
-    void connect(TestRegistry registry) throws IOException {
+    void connect(TestRegistry registry, @TempDir Path directory) throws IOException {
         client = registry.client();
         ClientContext context = registry.context();
+        tokenFile = Files.copy(context.tokenFile(), directory.resolve("token"));
         // The first address is no node.
         resolver = XdsNameResolverProvider.createForTest(
                 "xds-test",
@@ -93,7 +100,7 @@ class GrpcXdsIT {
                                                 "ca_certificate_file",
                                                 context.ca().toString(),
                                                 "token_file",
-                                                context.tokenFile().toString())))))));
+                                                tokenFile.toString())))))));
         NameResolverRegistry.getDefaultRegistry().register(resolver);
         channel = Grpc.newChannelBuilder("xds-test:///orders", InsecureChannelCredentials.create())
                 .build();
@@ -127,7 +134,6 @@ class GrpcXdsIT {
                                 .setRole("orders")
                                 .setMeshVersion(id)
                                 .setClusterId(cluster)
-                                .setRegion(cluster)
                                 .addEndpoints(PeerEndpoint.newBuilder()
                                         .setTransport("grpc")
                                         .setAddress(serve(id)))
@@ -189,6 +195,36 @@ class GrpcXdsIT {
                         .setOptions(WHY)
                         .build());
         callUntilAnsweredBy("c");
+    }
+
+    @Test
+    void peersOfOneLocality_areCalledByPriority() throws Exception {
+        Cluster.Builder cluster = Cluster.newBuilder().setRegion("r").addOwners("team");
+        client.clusters().create(cluster.setId("passive").build(), WHY);
+        client.clusters().create(cluster.setId("active").setState(ClusterState.CLUSTER_STATE_ACTIVE).build(), WHY);
+        start("a", "active");
+        start("b", "passive");
+
+        assertThat(calls(20)).containsOnly("a");
+    }
+
+    @Test
+    void refusedToken_isLogged_andItsReplacementIsUsed() throws Exception {
+        start("a", "");
+        String token = Files.readString(tokenFile);
+        Files.writeString(tokenFile, "mkr_unknown");
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("io.meshkit.client.xds.RefusalLogger");
+        logger.setFilter(entry -> !warnings.add(entry.getMessage()));
+        try {
+            assertThat(holder("any")).isEqualTo("UNAVAILABLE");
+            assertThat(warnings).singleElement().asString().contains("refused", "mesh whoami");
+
+            Files.writeString(tokenFile, token);
+            Await.every(20).until(() -> holder("any").equals("a"));
+        } finally {
+            logger.setFilter(null);
+        }
     }
 
     @Test

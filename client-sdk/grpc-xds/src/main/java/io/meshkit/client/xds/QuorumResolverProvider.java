@@ -63,6 +63,7 @@ public final class QuorumResolverProvider extends NameResolverProvider {
     private static final class QuorumResolver extends NameResolver {
         private final List<URI> nodes;
         private final NameResolver.Args args;
+        private final RefusalLogger refusalLogger = new RefusalLogger();
         private NameResolver.@Nullable Listener2 listener;
 
         QuorumResolver(List<URI> nodes, NameResolver.Args args) {
@@ -91,9 +92,11 @@ public final class QuorumResolverProvider extends NameResolverProvider {
                     resolverListener.onError(
                             Status.UNAVAILABLE.withDescription("cannot resolve the host name of any node: " + nodes));
                 } else {
+                    ConfigOrError config = args.getServiceConfigParser().parseServiceConfig(ROUND_ROBIN_CONFIG);
                     resolverListener.onResult(ResolutionResult.newBuilder()
                             .setAddressesOrError(StatusOr.fromValue(addresses))
-                            .setServiceConfig(args.getServiceConfigParser().parseServiceConfig(ROUND_ROBIN_CONFIG))
+                            .setServiceConfig(config)
+                            .setAttributes(refusalLogger.asAttributes(Objects.requireNonNull(config.getConfig())))
                             .build());
                 }
             });
