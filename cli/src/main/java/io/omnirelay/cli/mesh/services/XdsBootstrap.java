@@ -93,6 +93,10 @@ record XdsBootstrap(
         addFile(files, "certificate_file", context.certificate());
         addFile(files, "private_key_file", context.key());
         addFile(files, "token_file", context.certificate() == null ? context.tokenFile() : null);
+        if (credentialsType.equals("tls")) {
+            // By default, gRPC takes up to ten minutes to notice a renewed certificate.
+            files.add("\"refresh_interval\": \"60s\"");
+        }
         return String.format(
                 Locale.ROOT,
                 GRPC_TEMPLATE,

@@ -120,6 +120,7 @@ class XdsBootstrapTest {
                 .extracting(uri -> URI.create(uri).getPath())
                 .containsExactly("/one.example:2,[::1]:4");
         assertThat(servers(of("grpc", Path.of("/pem")))).containsExactly("one.example:2", "[::1]:4");
+        assertThat(of("grpc", Path.of("/pem"))).contains("\"refresh_interval\": \"60s\"");
         assertThat(of("grpc-java", null)).contains("token_file");
         assertThat(of("grpc-java", Path.of("/pem"))).doesNotContain("token_file");
         assertThatThrownBy(() -> of("grpc", null)).hasMessageContaining("needs a certificate");
