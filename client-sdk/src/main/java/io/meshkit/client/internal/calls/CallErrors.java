@@ -9,6 +9,7 @@ import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.client.http3.Http3ConnectException;
+import io.omnirelay.transport.internal.ClientTlsFailure;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Instant;
@@ -108,6 +109,15 @@ public final class CallErrors {
         String reason = handshake == null ? "" : ": " + handshake.getMessage();
         return RegistryException.detail(
                         ErrorCode.UNAUTHENTICATED, "TLS with " + node.endpoint() + " failed" + reason, tlsHint(cause))
+                .build();
+    }
+
+    static ErrorDetail certificateRejected(NodeChannel node, ClientTlsFailure failure) {
+        return RegistryException.detail(
+                        ErrorCode.UNAUTHENTICATED,
+                        "TLS with " + node.endpoint() + " failed: " + failure.message(),
+                        "Use a certificate of this quorum that is valid now. A workload whose certificate has expired"
+                                + " must join again with a join token.")
                 .build();
     }
 

@@ -9,6 +9,7 @@ import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.client.http3.Http3ConnectException;
 import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
+import io.omnirelay.transport.internal.ClientTlsFailure;
 import io.omnirelay.transport.tls.TlsFailures;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -70,6 +71,11 @@ public final class Failures {
         if (findCause(cause, SSLHandshakeException.class) != null
                 && !(http3Cause instanceof Http3ConnectException http3Error && http3Error.kind() == Kind.ALPN)) {
             return new Failure(CallErrors.tlsFailed(node, cause), false, false);
+        }
+        // In TLS 1.3, the server rejects a certificate only after the client has finished its side of the handshake.
+        ClientTlsFailure tlsFailure = ClientTlsFailure.of(cause);
+        if (tlsFailure == ClientTlsFailure.CERTIFICATE_EXPIRED || tlsFailure == ClientTlsFailure.CERTIFICATE_REFUSED) {
+            return new Failure(CallErrors.certificateRejected(node, tlsFailure), false, false);
         }
         if (neverSent(status)) {
             return new Failure(CallErrors.connectFailed(node, status), false, false);

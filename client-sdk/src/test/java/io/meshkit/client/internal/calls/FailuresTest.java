@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +56,14 @@ class FailuresTest {
         Failure failure = failure(new SslHandshakeTimeoutException("handshake timed out after 10000ms"));
 
         assertThat(failure.code()).isEqualTo(ErrorCode.NO_QUORUM);
+        assertThat(failure.mayHaveBeenSent()).isFalse();
+    }
+
+    @Test
+    void certificateThatIsRejectedAfterTheHandshake_isACredentialError() {
+        Failure failure = failure(new SSLException("OPENSSL_internal:SSLV3_ALERT_CERTIFICATE_EXPIRED"));
+
+        assertThat(failure.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
         assertThat(failure.mayHaveBeenSent()).isFalse();
     }
 
