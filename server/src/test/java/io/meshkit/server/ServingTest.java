@@ -110,7 +110,10 @@ class ServingTest {
             QuorumFiles.Member member = quorum.member(NODE);
             String id = "spiffe://" + quorum.files().clusterId() + "/workload/gateway/a";
             String ticket = admin.bootstrap()
-                    .issueToken(IssueJoinTokenRequest.newBuilder().setRole("gateway").setSpiffeId(id).build())
+                    .issueToken(IssueJoinTokenRequest.newBuilder()
+                            .setRole("gateway")
+                            .setSpiffeId(id)
+                            .build())
                     .getSecret();
             Path files = directory.resolve("workload");
             new Joiner(List.of(new Endpoint(NODE, "127.0.0.1", member.https(), member.grpc())))
@@ -144,7 +147,9 @@ class ServingTest {
         for (ManagedChannel channel : connected) {
             Await.until(() -> is(ServingStatus.SERVING, channel));
             // An open stream keeps the connection from being closed as idle.
-            HealthGrpc.newBlockingStub(channel).watch(HealthCheckRequest.getDefaultInstance()).next();
+            HealthGrpc.newBlockingStub(channel)
+                    .watch(HealthCheckRequest.getDefaultInstance())
+                    .next();
         }
         return connected;
     }
@@ -164,8 +169,8 @@ class ServingTest {
 
             quorum.clock(NODE).advance(Duration.ofDays(2));
 
-            Await.until(() ->
-                    expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
+            Await.until(
+                    () -> expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
             assertThat(withoutCertificate.getState(false)).isEqualTo(ConnectivityState.READY);
         }
     }

@@ -104,7 +104,11 @@ final class HashCommand implements Callable<Integer> {
                             .with("contentHash", hashed.hash().getContentHash()))
                     .toList();
             streams.out()
-                    .print(Json.format(format, Mapping.of("diverged", diverged).with("sameRevision", result.atSameRevision()).with("nodes", nodes)));
+                    .print(Json.format(
+                            format,
+                            Mapping.of("diverged", diverged)
+                                    .with("sameRevision", result.atSameRevision())
+                                    .with("nodes", nodes)));
         }
         if (!result.atSameRevision()) {
             streams.err()

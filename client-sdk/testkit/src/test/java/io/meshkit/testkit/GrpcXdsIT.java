@@ -201,7 +201,12 @@ class GrpcXdsIT {
     void peersOfOneLocality_areCalledByPriority() throws Exception {
         Cluster.Builder cluster = Cluster.newBuilder().setRegion("r").addOwners("team");
         client.clusters().create(cluster.setId("passive").build(), WHY);
-        client.clusters().create(cluster.setId("active").setState(ClusterState.CLUSTER_STATE_ACTIVE).build(), WHY);
+        client.clusters()
+                .create(
+                        cluster.setId("active")
+                                .setState(ClusterState.CLUSTER_STATE_ACTIVE)
+                                .build(),
+                        WHY);
         start("a", "active");
         start("b", "passive");
 

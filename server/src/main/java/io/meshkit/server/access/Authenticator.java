@@ -72,7 +72,10 @@ public final class Authenticator {
     public boolean isRevoked(X509Certificate certificate) {
         try {
             return authenticate(new PresentedCredentials(null, PeerIdentity.of(certificate)))
-                    .filter(caller -> accessState.grants(caller).checkCredential(accessState.clock().millis()) != null)
+                    .filter(caller -> accessState
+                                    .grants(caller)
+                                    .checkCredential(accessState.clock().millis())
+                            != null)
                     .isPresent();
         } catch (AuthenticationProvider.RefusedException e) {
             return false;

@@ -61,7 +61,10 @@ public final class ClientApiWiring {
         ServerConfig config = node.config();
         ClientEndpoints endpoints = node.shutdownStack().add("client ports", ClientEndpoints.start(featureContext));
         node.shutdownStack()
-                .add("serving status", endpoints.watchServing(featureContext.nodeServices, featureContext.authenticator, node.clock(), config));
+                .add(
+                        "serving status",
+                        endpoints.watchServing(
+                                featureContext.nodeServices, featureContext.authenticator, node.clock(), config));
         // ExpiredCertificate passes reloaded certificates on to the ports. A chaos experiment can make it substitute an
         // expired one.
         ExpiredCertificate certificate = new ExpiredCertificate(endpoints::reloadTls);

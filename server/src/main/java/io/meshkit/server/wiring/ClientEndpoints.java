@@ -108,9 +108,11 @@ final class ClientEndpoints implements AutoCloseable {
     }
 
     /** Starts the task that sets the gRPC health status to NOT_SERVING while this node cannot serve clients. */
-    ServingStatusMonitor watchServing(NodeServices nodeServices, Authenticator authenticator, NodeClock clock, ServerConfig config) {
+    ServingStatusMonitor watchServing(
+            NodeServices nodeServices, Authenticator authenticator, NodeClock clock, ServerConfig config) {
         long electionMs = config.raft().timeouts().electionMax().toMillis();
-        return new ServingStatusMonitor(server, nodeServices.replica(), nodeServices.readiness(), authenticator, clock, electionMs)
+        return new ServingStatusMonitor(
+                        server, nodeServices.replica(), nodeServices.readiness(), authenticator, clock, electionMs)
                 .start();
     }
 

@@ -43,7 +43,8 @@ final class ServingStatusMonitor implements AutoCloseable {
      * Whether the certificate of each open connection is revoked. The I/O threads add the certificates, and the timer
      * looks them up, because that may read the disk.
      */
-    private final Map<X509Certificate, Boolean> revoked = new MapMaker().weakKeys().makeMap();
+    private final Map<X509Certificate, Boolean> revoked =
+            new MapMaker().weakKeys().makeMap();
 
     private long checkCount;
     private long leaderlessMs;
@@ -56,7 +57,12 @@ final class ServingStatusMonitor implements AutoCloseable {
      *     election
      */
     ServingStatusMonitor(
-            OmniRelayServer server, Replica replica, Readiness readiness, Authenticator authenticator, NodeClock clock, long partitionedAfterMs) {
+            OmniRelayServer server,
+            Replica replica,
+            Readiness readiness,
+            Authenticator authenticator,
+            NodeClock clock,
+            long partitionedAfterMs) {
         this.server = server;
         this.replica = replica;
         this.readiness = readiness;

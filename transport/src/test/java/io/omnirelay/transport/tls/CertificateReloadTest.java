@@ -200,7 +200,8 @@ class CertificateReloadTest {
 
     @ParameterizedTest
     @CsvSource({"https,false", "grpc,false", "http3,false", "http3,true"})
-    void clientThatResumesSessions_isKnownByItsNewCertificate(String transport, boolean selectsByName) throws Exception {
+    void clientThatResumesSessions_isKnownByItsNewCertificate(String transport, boolean selectsByName)
+            throws Exception {
         if (selectsByName) {
             library.server.reload(new ServerTls(
                     TestAuthority.material(first, ca.pem()), List.of(TestAuthority.material(second, ca.pem()))));
@@ -218,7 +219,8 @@ class CertificateReloadTest {
         int port = transport.equals("grpc") ? library.server.grpcPort() : library.server.httpsPort();
         for (String name : List.of(ALICE, BOB)) {
             keys.replace(ServerTls.of(TestAuthority.material(ca.client(DAY, name), ca.pem())));
-            assertThat(transport.equals("http3") ? whoOverQuic(quic, port) : whoOverTcp(tcp, port)).contains(name);
+            assertThat(transport.equals("http3") ? whoOverQuic(quic, port) : whoOverTcp(tcp, port))
+                    .contains(name);
         }
     }
 
@@ -229,7 +231,9 @@ class CertificateReloadTest {
     }
 
     private static String whoOverTcp(SslContext tls, int port) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress("localhost", port).sslContext(tls).build();
+        ManagedChannel channel = NettyChannelBuilder.forAddress("localhost", port)
+                .sslContext(tls)
+                .build();
         try {
             return who(channel);
         } finally {

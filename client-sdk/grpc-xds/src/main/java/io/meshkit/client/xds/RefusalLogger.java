@@ -29,7 +29,10 @@ final class RefusalLogger implements ClientInterceptor {
         InternalConfigSelector selector = new InternalConfigSelector() {
             @Override
             public Result selectConfig(LoadBalancer.PickSubchannelArgs call) {
-                return Result.newBuilder().setConfig(serviceConfig).setInterceptor(RefusalLogger.this).build();
+                return Result.newBuilder()
+                        .setConfig(serviceConfig)
+                        .setInterceptor(RefusalLogger.this)
+                        .build();
             }
         };
         return Attributes.newBuilder().set(InternalConfigSelector.KEY, selector).build();
