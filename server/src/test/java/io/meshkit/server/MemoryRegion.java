@@ -23,6 +23,7 @@ import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.StartReplicationRequest;
 import io.omnirelay.pki.Credential;
 import java.io.IOException;
@@ -71,9 +72,13 @@ final class MemoryRegion implements AutoCloseable {
 
     /** Starts a replication at the primary, and follows it. */
     void follow(MemoryRegion primary) {
+        follow(primary, ReplicationScope.getDefaultInstance());
+    }
+
+    void follow(MemoryRegion primary, ReplicationScope scope) {
         ReplicationApi api = primary.client.replication();
         api.start(
-                StartReplicationRequest.newBuilder().setRegion(primary.region()).build());
+                StartReplicationRequest.newBuilder().setRegion(primary.region()).setScope(scope).build());
         Replication record = api.addRegion(
                         AddRegionRequest.newBuilder().setRegion(region()).build())
                 .getReplication();

@@ -32,6 +32,7 @@ import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.RejoinRegionRequest;
+import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.TransactRequest;
@@ -217,6 +218,28 @@ class RegionLinkIT {
                 .replication()
                 .rejoin(RejoinRegionRequest.newBuilder().setOptions(WHY).build());
         dig.await(name, "10.0.0.2");
+    }
+
+    @Test
+    void invalidatedRegion_servesUnreplicatedPeers_andAdvisesRejoining() throws Exception {
+        eu.trust(us);
+        us.trust(eu);
+        eu.start();
+        us.start();
+        us.follow(eu, ReplicationScope.newBuilder().addKinds("config").build());
+        eu.client.peers().register(shopPeer("shop-1", "10.0.0.1:80"), WHY);
+        caughtUp();
+        eu.node.close();
+        us.client.replication().promote(promotion().setForce(true).build());
+        Dig dig = new Dig(TestPorts.find(1).getFirst());
+        eu.start("dns.port=" + dig.port());
+        Await.every(20).until(() -> eu.row().getRole() == RegionRole.REGION_ROLE_INVALIDATED);
+
+        eu.client.services().status("");
+        dig.await("shop.service.mesh.internal", "10.0.0.1");
+        Await.every(20).until(() -> eu.sees(us).getReachable());
+        assertThat(eu.client.replication().verify().getComparisons(0).getProblem())
+                .contains("replication rejoin eu");
     }
 
     @Test

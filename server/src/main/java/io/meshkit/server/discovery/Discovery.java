@@ -3,12 +3,14 @@ package io.meshkit.server.discovery;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.services.ServiceKind;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionRow;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -137,11 +139,14 @@ public final class Discovery implements ApplyListener, AutoCloseable {
             StateMeta.checkNotRestoring(view).ifPresent(error -> {
                 throw new RegistryException(error);
             });
-            RegionRole role = RegionStates.row(view).getRole();
-            if (role == RegionRole.REGION_ROLE_BACKFILLING) {
+            RegionRow region = RegionStates.row(view);
+            // Services and shards are replicated only with peers. Clusters always are, but an outdated cluster state is
+            // no reason to withhold peers that no other region has.
+            boolean peersReplicated = PeerKind.PEER.isReplicatedByDefault(region.getScope());
+            if (peersReplicated && region.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
                 throw DiscoveryErrors.regionStillCopying();
             }
-            if (role == RegionRole.REGION_ROLE_INVALIDATED) {
+            if (peersReplicated && region.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
                 diverged = true;
                 throw DiscoveryErrors.regionDiverged();
             }

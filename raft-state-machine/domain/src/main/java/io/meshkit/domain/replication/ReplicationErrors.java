@@ -185,6 +185,12 @@ final class ReplicationErrors {
                 "toKey", "toKey must be greater than fromKey", "Use the nextKey values of earlier responses.");
     }
 
+    static ErrorDetail comparisonOfInvalidated(String region) {
+        return Errors.precondition(
+                "cannot compare the regions: " + region + " is invalidated, and does not follow the primary",
+                "To save its lost changes and follow again, run: omnirelay mesh replication rejoin " + region);
+    }
+
     static ErrorDetail positionUnavailable(HashReplicatedRecordsRequest request) {
         return Errors.precondition(
                 "cannot compare the regions: this region has not received replicated change "

@@ -16,6 +16,7 @@ import io.meshkit.v1.HashReplicatedRecordsRequest;
 import io.meshkit.v1.HashReplicatedRecordsResponse;
 import io.meshkit.v1.ListLostChangesRequest;
 import io.meshkit.v1.ListLostChangesResponse;
+import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionRow;
 import java.security.MessageDigest;
 import java.util.List;
@@ -78,7 +79,11 @@ public final class ReplicationQueries {
                         instanceof HistoricalView.Result.View(StoreView pastView)) {
             return new QueryResult.Answered(hash(kinds, pastView, request));
         }
-        return new QueryResult.Refused(ReplicationErrors.positionUnavailable(request));
+        RegionRow region = RegionStates.row(view);
+        return new QueryResult.Refused(
+                region.getRole() == RegionRole.REGION_ROLE_INVALIDATED
+                        ? ReplicationErrors.comparisonOfInvalidated(region.getName())
+                        : ReplicationErrors.positionUnavailable(request));
     }
 
     private static HashReplicatedRecordsResponse hash(
