@@ -32,6 +32,7 @@ import io.omnirelay.cli.output.Visible;
 import java.io.PrintStream;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -217,6 +218,24 @@ public final class MeshCommand {
             MethodDescriptor<Q, R> method, Q request, MutationFlags flags, String verb, String name) {
         flags.confirm(verb, name, streams);
         return mutate(method, request, flags);
+    }
+
+    /**
+     * Revokes credentials in the selected region, and prints the result.
+     *
+     * @param afterPrint warns about other regions, unless the change awaits approval
+     */
+    public <Q extends Message, R extends Message> int revokeCredentials(
+            MethodDescriptor<Q, R> method, Q request, MutationFlags flags, BiConsumer<R, RevocationReach> afterPrint) {
+        try (Session session = sessionOfOneRegion()) {
+            RevocationReach reach = new RevocationReach(session, streams);
+            R response = session.call(method, request, flags.options());
+            printMutation(method, response);
+            if (result(response).getApprovalId().isEmpty()) {
+                afterPrint.accept(response, reach);
+            }
+        }
+        return 0;
     }
 
     public void printMutation(MethodDescriptor<?, ?> method, Message response) {

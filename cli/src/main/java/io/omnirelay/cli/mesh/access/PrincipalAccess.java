@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.access;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.AccessToken;
@@ -17,6 +18,7 @@ import io.meshkit.v1.RevokeTokenRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RevocationReach;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
@@ -25,6 +27,7 @@ import io.omnirelay.cli.output.Table;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -94,34 +97,59 @@ final class PrincipalAccess {
         flags.confirm("revoke all access of", principal, streams);
         // These are several mutations, which cannot share a request id.
         MutationOptions options = flags.options().toBuilder().clearRequestId().build();
-        try (Session session = mesh.session()) {
-            List<Binding> bindings = listBindings(session.client(), principal);
-            for (Binding binding : bindings) {
-                session.call(
-                        AccessServiceGrpc.getRevokeAccessMethod(),
-                        RevokeAccessRequest.newBuilder()
-                                .setId(binding.getId())
-                                .setForce(force)
-                                .build(),
-                        options);
+        // Bindings are revoked at the primary region, and tokens in the selected one.
+        try (Session session = mesh.session();
+                Session home = session.withEndpoints(session.context().endpoints())) {
+            RevocationReach reach = new RevocationReach(home, streams);
+            String ownToken = home.client().quorum().whoAmI().getCredentialId();
+            int bindingCount = 0;
+            RegistryException bindingFailure = null;
+            try {
+                for (Binding binding : listBindings(session.client(), principal)) {
+                    session.call(
+                            AccessServiceGrpc.getRevokeAccessMethod(),
+                            RevokeAccessRequest.newBuilder()
+                                    .setId(binding.getId())
+                                    .setForce(force)
+                                    .build(),
+                            options);
+                    bindingCount++;
+                }
+            } catch (RegistryException e) {
+                // A refusal, such as that of removing the last administrator, must also spare the tokens.
+                if (!e.code().retryable()) {
+                    throw e;
+                }
+                bindingFailure = e;
             }
-            List<AccessToken> tokens = listTokens(session.client(), principal);
-            for (AccessToken token : tokens) {
-                session.call(
+            List<String> tokenIds = new ArrayList<>();
+            listTokens(home.client(), principal).forEach(token -> tokenIds.add(token.getId()));
+            // The caller's own token goes last, because the other calls need it.
+            if (tokenIds.remove(ownToken)) {
+                if (bindingFailure == null) {
+                    tokenIds.add(ownToken);
+                } else {
+                    streams.note("your own token " + ownToken + " stays valid, so that you can repeat the command.");
+                }
+            }
+            for (String id : tokenIds) {
+                home.call(
                         AccessServiceGrpc.getRevokeTokenMethod(),
-                        RevokeTokenRequest.newBuilder()
-                                .setId(token.getId())
-                                .setForce(force)
-                                .build(),
+                        RevokeTokenRequest.newBuilder().setId(id).setForce(force).build(),
                         options);
             }
             streams.out()
                     .println((flags.changesNothing() ? "dry run, would revoke " : "revoked ")
-                            + bindings.size()
-                            + (bindings.size() == 1 ? " binding and " : " bindings and ")
-                            + tokens.size()
-                            + (tokens.size() == 1 ? " token of " : " tokens of ")
+                            + bindingCount
+                            + (bindingCount == 1 ? " binding and " : " bindings and ")
+                            + tokenIds.size()
+                            + (tokenIds.size() == 1 ? " token of " : " tokens of ")
                             + principal);
+            reach.warn(RevocationReach.Target.MATCHING_CREDENTIALS, "access end", principal);
+            if (bindingFailure != null) {
+                streams.note("bindings of " + principal + " may remain. Repeat the command to revoke them.");
+                throw bindingFailure;
+            }
         }
         return 0;
     }

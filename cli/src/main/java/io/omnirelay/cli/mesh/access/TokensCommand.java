@@ -18,6 +18,7 @@ import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RevocationReach.Target;
 import io.omnirelay.cli.mesh.TokenIssuer;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.output.Format;
@@ -241,12 +242,12 @@ public final class TokensCommand {
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
             @Mixin MutationFlags flags) {
-        return access.mesh.mutate(
+        flags.confirm("revoke", id, access.mesh.streams());
+        return access.mesh.revokeCredentials(
                 AccessServiceGrpc.getRevokeTokenMethod(),
                 RevokeTokenRequest.newBuilder().setId(id).setForce(force).build(),
                 flags,
-                "revoke",
-                id);
+                (response, reach) -> reach.warn(Target.ONE_CREDENTIAL, "access tokens revoke", id));
     }
 
     @Command(name = "revoke-batch", description = "Revokes all tokens of a batch in one revision.")
@@ -256,17 +257,18 @@ public final class TokensCommand {
             @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
             @Mixin MutationFlags flags) {
         flags.confirm("revoke", batch, access.mesh.streams());
-        return access.mesh.mutate(
+        return access.mesh.revokeCredentials(
                 AccessServiceGrpc.getRevokeTokenBatchMethod(),
                 RevokeTokenBatchRequest.newBuilder()
                         .setBatchId(batch)
                         .setForce(force)
                         .build(),
                 flags,
-                response -> {
+                (response, reach) -> {
                     if (access.mesh.global().format() == Format.TABLE) {
                         access.mesh.streams().out().println("tokens of the batch: " + response.getRevoked());
                     }
+                    reach.warn(Target.MATCHING_CREDENTIALS, "access tokens revoke-batch", batch);
                 });
     }
 }

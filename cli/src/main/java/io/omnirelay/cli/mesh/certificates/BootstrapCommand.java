@@ -23,6 +23,7 @@ import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RevocationReach.Target;
 import io.omnirelay.cli.mesh.TokenIssuer;
 import io.omnirelay.cli.mesh.tables.BootstrapTexts;
 import io.omnirelay.cli.output.Format;
@@ -314,14 +315,15 @@ public final class BootstrapCommand {
             throw CertificateErrors.invalidTokenSelection();
         }
         flags.confirm("revoke", batch, mesh.streams());
-        return mesh.mutate(
+        return mesh.revokeCredentials(
                 BootstrapServiceGrpc.getRevokeJoinTokenBatchMethod(),
                 RevokeJoinTokenBatchRequest.newBuilder().setBatchId(batch).build(),
                 flags,
-                response -> {
+                (response, reach) -> {
                     if (mesh.global().format() == Format.TABLE) {
                         mesh.streams().out().println("tokens of the batch: " + response.getRevoked());
                     }
+                    reach.warn(Target.JOIN_TOKENS, "bootstrap revoke-token --batch", batch);
                 });
     }
 

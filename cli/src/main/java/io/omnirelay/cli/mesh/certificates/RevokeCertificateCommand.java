@@ -5,6 +5,7 @@ import io.meshkit.v1.RevokeCertificatesRequest;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RevocationReach.Target;
 import io.omnirelay.cli.output.Format;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -65,9 +66,16 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
         RevokeCertificatesRequest request = buildRequest();
         MeshCommand mesh = bootstrap.mesh;
         flags.confirm("revoke", targetName(), mesh.streams());
-        return mesh.mutate(BootstrapServiceGrpc.getRevokeCertificatesMethod(), request, flags, response -> {
+        return mesh.revokeCredentials(BootstrapServiceGrpc.getRevokeCertificatesMethod(), request, flags, (response, reach) -> {
             if (batch != null && mesh.global().format() == Format.TABLE) {
                 mesh.streams().out().println("join tokens of the batch: " + response.getTokensRevoked());
+            }
+            if (batch != null) {
+                reach.warn(Target.JOIN_TOKENS, "bootstrap revoke-certificate --batch", batch);
+            } else if (spiffeId != null) {
+                reach.warn(Target.MATCHING_CREDENTIALS, "bootstrap revoke-certificate --spiffe-id", spiffeId);
+            } else {
+                reach.warn(Target.ONE_CREDENTIAL, "bootstrap revoke-certificate", targetName());
             }
         });
     }

@@ -22,6 +22,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RevocationReach;
 import io.omnirelay.cli.mesh.tables.PolicyTexts;
 import io.omnirelay.cli.ops.regions.LostChanges;
 import io.omnirelay.cli.ops.regions.RegionJoining;
@@ -199,6 +200,9 @@ public final class ReplicationCommand {
                     boolean off,
             @Mixin MutationFlags flags) {
         if (off) {
+            try (Session home = mesh.sessionOfOneRegion()) {
+                new RevocationReach(home, mesh.streams()).warnOfUnsharing();
+            }
             flags.confirm("unshare", "credentials", mesh.streams());
         }
         return mutateAtPrimary(

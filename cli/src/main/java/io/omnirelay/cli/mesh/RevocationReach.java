@@ -1,0 +1,101 @@
+package io.omnirelay.cli.mesh;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionStatus;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.output.Prose;
+import io.omnirelay.cli.output.ShellWord;
+import io.omnirelay.cli.output.Streams;
+import java.time.Duration;
+import java.util.List;
+
+/** Warns about the regions that a revocation may not reach. A failed lookup never fails the command. */
+public final class RevocationReach {
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+
+    /** What is revoked, which decides where else it can be valid. */
+    public enum Target {
+        /** One token or certificate, which other regions accept only while credentials are shared. */
+        ONE_CREDENTIAL,
+        /** The credentials of a principal or batch, which any region may have issued. */
+        MATCHING_CREDENTIALS,
+        /** A batch of join tokens, which are never shared. */
+        JOIN_TOKENS
+    }
+
+    private final Session session;
+    private final Streams streams;
+    private final ListRegionsResponse regions;
+
+    /** Lists the regions. Call it before the revocation, which may end the caller's own access. */
+    public RevocationReach(Session sessionOfOneRegion, Streams streams) {
+        this.session = sessionOfOneRegion;
+        this.streams = streams;
+        this.regions = listRegions(sessionOfOneRegion);
+    }
+
+    private static ListRegionsResponse listRegions(Session session) {
+        Duration timeout = session.settings().deadline();
+        try {
+            return Regions.list(session, timeout.compareTo(LOOKUP_TIMEOUT) < 0 ? timeout : LOOKUP_TIMEOUT);
+        } catch (RegistryException e) {
+            return ListRegionsResponse.getDefaultInstance();
+        }
+    }
+
+    /** Names the regions, if any, in which to repeat {@code omnirelay mesh COMMAND ARGUMENT}. */
+    public void warn(Target target, String command, String argument) {
+        List<String> missed = missedRegions(target);
+        if (!missed.isEmpty()) {
+            print(
+                    "this revocation may not reach " + String.join(", ", missed) + ". Repeat it there",
+                    command + " " + ShellWord.quote(argument));
+        }
+    }
+
+    /** Warns that the end of sharing strands revocations. No status tells whether all of them have been copied. */
+    public void warnOfUnsharing() {
+        if (regions.getRegionsCount() > 1) {
+            print(
+                    "without sharing, revocations are not copied between " + String.join(", ", names())
+                            + ". Repeat those of the last seconds, or from while a region was unreachable, in the"
+                            + " region that issued the credential. For a token",
+                    "access tokens revoke ID");
+        }
+    }
+
+    private List<String> names() {
+        return regions.getRegionsList().stream().map(Region::getName).toList();
+    }
+
+    private List<String> missedRegions(Target target) {
+        List<String> others =
+                names().stream().filter(name -> !name.equals(regions.getRegion())).toList();
+        if (others.isEmpty() || target == Target.JOIN_TOKENS) {
+            return others;
+        }
+        GetReplicationStatusResponse status;
+        try {
+            status = Regions.status(session);
+        } catch (RegistryException e) {
+            return others;
+        }
+        if (!status.getOwn().getReplication().getCredentialsShared()) {
+            return target == Target.ONE_CREDENTIAL ? List.of() : others;
+        }
+        List<String> copying = status.getRegionsList().stream()
+                .filter(region ->
+                        region.getReachable() && region.getState().getTrouble().isEmpty())
+                .map(RegionStatus::getRegion)
+                .toList();
+        return others.stream().filter(name -> !copying.contains(name)).toList();
+    }
+
+    private void print(String text, String command) {
+        Prose.wrap("warning: " + text + ":\nomnirelay mesh " + command + " --context FILE", "", streams.err());
+    }
+}
