@@ -29,7 +29,7 @@ function list({q = ''}) {
       <input type="search" aria-label="Filter documents" placeholder="Name, format, or label=value" .value=${q} @input=${e => replace({q: e.target.value})}>
       ${may('PutConfig', {}, redraw) ? html`<button type="button" @click=${() => (location.hash = link('config', {create: 'yes'}))}>New document</button>` : ''}
     </div>
-    ${live.state === 'refused' ? html`<p class="problem">This list is empty, because you may not read all of its records: ${live.problem.message}</p>` : ''}
+    ${live.state === 'refused' ? html`<p class="problem">The registry refuses to list these records: ${live.problem.message}</p>` : ''}
     ${rows({id: 'documents', label: 'Config documents', columns, items, key: each => each.name})}
     ${live.whole && items.length === 0 ? html`<p class="soft">${q ? 'No document matches.' : 'There are no config documents yet.'}</p>` : ''}`;
 }

@@ -150,7 +150,7 @@ export default {
       <h1 class="hidden">Shards</h1>
       ${plansSection(peers, parameters)}
       ${filters(parameters, live.namespace ? {...selection, namespaces: own} : selection)}
-      ${live.state === 'refused' ? html`<p class="problem">This list is empty, because you may not read all of its records: ${live.problem.message}</p>` : ''}
+      ${live.state === 'refused' ? html`<p class="problem">The registry refuses to list these records: ${live.problem.message}</p>` : ''}
       <div class="map">
         <canvas id="heat" role="img" aria-label=${`Shards by node and zone; the table below lists ${count(selection.shards.length)}`}
           @click=${e => open(map.at(e))} @pointermove=${point} @pointerleave=${() => point()}></canvas>

@@ -130,7 +130,7 @@ export default {
         <div class="states" role="group" aria-label="Kind">${Object.entries(TABS).map(([key, each]) => html`
           <a href=${linkWith({tab: key, lock: ''})} aria-current=${key === name ? 'true' : 'false'}>${each.title}</a>`)}</div>
       </div>
-      ${live.state === 'refused' ? html`<p class="problem">This list is empty, because you may not read all of its records: ${live.problem.message}</p>` : ''}
+      ${live.state === 'refused' ? html`<p class="problem">The registry refuses to list these records: ${live.problem.message}</p>` : ''}
       <div class="split">
         <div class="main">
           ${rows({id: 'holders', label: tab.title, columns: tab.columns, items, key: tab.key, current: each => each.scope === lock})}
