@@ -171,7 +171,7 @@ class ServerLifecycleTest {
     }
 
     @Test
-    void session_resumed_keepsTheIdentity() throws Exception {
+    void clientThatReconnects_keepsItsIdentity() throws Exception {
         SSLContext context = TestPki.sslContext(true);
         try (LibraryFixture library = new LibraryFixture()) {
             for (int i = 0; i < 4; i++) {
