@@ -77,8 +77,10 @@ final class MemoryRegion implements AutoCloseable {
 
     void follow(MemoryRegion primary, ReplicationScope scope) {
         ReplicationApi api = primary.client.replication();
-        api.start(
-                StartReplicationRequest.newBuilder().setRegion(primary.region()).setScope(scope).build());
+        api.start(StartReplicationRequest.newBuilder()
+                .setRegion(primary.region())
+                .setScope(scope)
+                .build());
         Replication record = api.addRegion(
                         AddRegionRequest.newBuilder().setRegion(region()).build())
                 .getReplication();

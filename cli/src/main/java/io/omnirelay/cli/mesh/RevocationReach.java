@@ -73,8 +73,9 @@ public final class RevocationReach {
     }
 
     private List<String> missedRegions(Target target) {
-        List<String> others =
-                names().stream().filter(name -> !name.equals(regions.getRegion())).toList();
+        List<String> others = names().stream()
+                .filter(name -> !name.equals(regions.getRegion()))
+                .toList();
         if (others.isEmpty() || target == Target.JOIN_TOKENS) {
             return others;
         }

@@ -34,19 +34,27 @@ class RevocationReachTest {
     @BeforeEach
     void start() throws Exception {
         registry = new FakeRegistry(directory);
-        registry.on("ListRegions", q -> ListRegionsResponse.newBuilder()
-                .setRegion("eu")
-                .addRegions(Region.newBuilder().setName("eu"))
-                .addRegions(Region.newBuilder().setName("us"))
-                .build());
-        registry.on("WhoAmI", q -> WhoAmIResponse.newBuilder().setCredentialId("own").build());
-        registry.on("ListBindings", q -> ListBindingsResponse.newBuilder()
-                .addBindings(Binding.newBuilder().setId("b"))
-                .build());
-        registry.on("ListTokens", q -> ListTokensResponse.newBuilder()
-                .addTokens(AccessToken.newBuilder().setId("own"))
-                .addTokens(AccessToken.newBuilder().setId("other"))
-                .build());
+        registry.on(
+                "ListRegions",
+                q -> ListRegionsResponse.newBuilder()
+                        .setRegion("eu")
+                        .addRegions(Region.newBuilder().setName("eu"))
+                        .addRegions(Region.newBuilder().setName("us"))
+                        .build());
+        registry.on(
+                "WhoAmI",
+                q -> WhoAmIResponse.newBuilder().setCredentialId("own").build());
+        registry.on(
+                "ListBindings",
+                q -> ListBindingsResponse.newBuilder()
+                        .addBindings(Binding.newBuilder().setId("b"))
+                        .build());
+        registry.on(
+                "ListTokens",
+                q -> ListTokensResponse.newBuilder()
+                        .addTokens(AccessToken.newBuilder().setId("own"))
+                        .addTokens(AccessToken.newBuilder().setId("other"))
+                        .build());
     }
 
     @AfterEach

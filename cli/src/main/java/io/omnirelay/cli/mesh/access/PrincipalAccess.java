@@ -135,7 +135,10 @@ final class PrincipalAccess {
             for (String id : tokenIds) {
                 home.call(
                         AccessServiceGrpc.getRevokeTokenMethod(),
-                        RevokeTokenRequest.newBuilder().setId(id).setForce(force).build(),
+                        RevokeTokenRequest.newBuilder()
+                                .setId(id)
+                                .setForce(force)
+                                .build(),
                         options);
             }
             streams.out()

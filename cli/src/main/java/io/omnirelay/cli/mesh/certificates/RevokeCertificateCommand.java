@@ -66,18 +66,19 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
         RevokeCertificatesRequest request = buildRequest();
         MeshCommand mesh = bootstrap.mesh;
         flags.confirm("revoke", targetName(), mesh.streams());
-        return mesh.revokeCredentials(BootstrapServiceGrpc.getRevokeCertificatesMethod(), request, flags, (response, reach) -> {
-            if (batch != null && mesh.global().format() == Format.TABLE) {
-                mesh.streams().out().println("join tokens of the batch: " + response.getTokensRevoked());
-            }
-            if (batch != null) {
-                reach.warn(Target.JOIN_TOKENS, "bootstrap revoke-certificate --batch", batch);
-            } else if (spiffeId != null) {
-                reach.warn(Target.MATCHING_CREDENTIALS, "bootstrap revoke-certificate --spiffe-id", spiffeId);
-            } else {
-                reach.warn(Target.ONE_CREDENTIAL, "bootstrap revoke-certificate", targetName());
-            }
-        });
+        return mesh.revokeCredentials(
+                BootstrapServiceGrpc.getRevokeCertificatesMethod(), request, flags, (response, reach) -> {
+                    if (batch != null && mesh.global().format() == Format.TABLE) {
+                        mesh.streams().out().println("join tokens of the batch: " + response.getTokensRevoked());
+                    }
+                    if (batch != null) {
+                        reach.warn(Target.JOIN_TOKENS, "bootstrap revoke-certificate --batch", batch);
+                    } else if (spiffeId != null) {
+                        reach.warn(Target.MATCHING_CREDENTIALS, "bootstrap revoke-certificate --spiffe-id", spiffeId);
+                    } else {
+                        reach.warn(Target.ONE_CREDENTIAL, "bootstrap revoke-certificate", targetName());
+                    }
+                });
     }
 
     private RevokeCertificatesRequest buildRequest() {
