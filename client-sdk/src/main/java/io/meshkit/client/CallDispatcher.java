@@ -18,6 +18,7 @@ import io.meshkit.client.internal.calls.PermitQueue;
 import io.meshkit.client.internal.calls.RegionDiscovery;
 import io.meshkit.client.internal.calls.RegionTarget;
 import io.meshkit.client.internal.calls.Regions;
+import io.meshkit.client.internal.calls.ReloadingTlsSource;
 import io.meshkit.client.internal.observers.ObservedCall;
 import io.meshkit.client.internal.observers.Observers;
 import io.meshkit.client.internal.supervision.Supervision;
@@ -97,7 +98,8 @@ final class CallDispatcher implements CallContext {
     /** Opens the channels, which connect on their first call. Must be called once, before the first call. */
     void openChannels(List<Endpoint> endpoints, ClientCredentials tlsFiles, TransportMode transport, boolean sessions) {
         List<NodeChannel> nodes = new ArrayList<>();
-        SharedTls tls = new SharedTls(NodeChannel.loadTls(tlsFiles));
+        ReloadingTlsSource tlsSource = NodeChannel.loadTls(tlsFiles);
+        SharedTls tls = new SharedTls(tlsSource);
         Function<Endpoint, NodeChannel> channelFactory =
                 endpoint -> NodeChannel.open(endpoint, tls, transport, sessions, downgrades, this);
         boolean opened = false;
@@ -118,6 +120,12 @@ final class CallDispatcher implements CallContext {
         }
         regions = new Regions(new NodeRouter(nodes), followPrimary ? channelFactory : null, permits::releaseAll);
         credential.setCertificateFile(tlsFiles.certificate());
+        // A connection keeps the certificate of its handshake, even after that has expired or been revoked.
+        tlsSource.onCertificateReplaced(this::schedule, this::reconnect);
+    }
+
+    void reconnect() {
+        regions.nodes().forEach(NodeChannel::reconnect);
     }
 
     /** Who started a call: the application, or one of the SDK's background tasks. */

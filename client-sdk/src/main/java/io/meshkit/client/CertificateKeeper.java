@@ -29,9 +29,7 @@ import java.util.function.DoubleSupplier;
  * together. A failed renewal is retried, more often as expiry approaches. The keeper stops when the registry refuses to
  * renew; the workload must then join again. It belongs to no client, so no client lists it.
  *
- * <p>Clients that use the directory present the new certificate on new connections only. Call
- * {@link MeshKitClient#reconnect} on each of them in {@link Listener#renewed}, before the old certificate expires.
- * Thread-safe.
+ * <p>Clients that use the directory reconnect with the new certificate within seconds. Thread-safe.
  */
 public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
     static final double RENEW_FRACTION_MIN = 0.60;

@@ -528,12 +528,12 @@ public class MeshKitClient implements AutoCloseable {
     }
 
     /**
-     * Makes further calls use new connections, which read the TLS files again. Call it after a certificate was renewed,
-     * before the old one expires. Calls and watches in flight stay on their connections; a watch resumes on a new
-     * connection when its old one ends.
+     * Makes further calls use new connections, which read the TLS files again. The client does this by itself within
+     * seconds after its certificate is replaced. Calls and watches in flight stay on their connections; a watch resumes
+     * on a new connection when its old one ends.
      */
     public void reconnect() {
-        dispatcher.regions().nodes().forEach(NodeChannel::reconnect);
+        dispatcher.reconnect();
     }
 
     /**

@@ -49,7 +49,7 @@ public final class MeshKitClientBuilder {
     }
 
     /**
-     * Authenticates with a client certificate (mTLS). The files are read again for each new connection: see
+     * Authenticates with a client certificate (mTLS). The client reconnects when the files are replaced: see
      * {@link MeshKitClient#reconnect} and {@link CertificateKeeper}.
      */
     public MeshKitClientBuilder clientCertificate(Path certificate, Path key) {

@@ -127,7 +127,7 @@ public final class CertificateChecks {
     }
 
     /** Returns true if a test signature made with the key can be verified with the certificate. */
-    private static boolean matches(PrivateKey key, X509Certificate certificate) {
+    static boolean matches(PrivateKey key, X509Certificate certificate) {
         String algorithm = key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
         try {
             Signature testSignature = Signature.getInstance(algorithm);

@@ -38,6 +38,10 @@ public final class OneKey extends X509ExtendedKeyManager {
                 List.of(PemMaterial.certificates(material.certificateChainPem())));
     }
 
+    public boolean keyMatchesCertificate() {
+        return CertificateChecks.matches(key, chain.get(0));
+    }
+
     PrivateKey key() {
         return key;
     }

@@ -15,7 +15,6 @@ import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.client.internal.threads.Scheduler;
 import io.meshkit.v1.KeepAliveRequest;
-import io.omnirelay.transport.TlsSource;
 import io.omnirelay.transport.client.SharedTls;
 import java.io.IOException;
 import java.time.Duration;
@@ -120,7 +119,7 @@ public final class NodeChannel {
      *
      * @throws RegistryException INVALID_REQUEST if a file cannot be read
      */
-    public static TlsSource loadTls(ClientCredentials security) {
+    public static ReloadingTlsSource loadTls(ClientCredentials security) {
         try {
             return new ReloadingTlsSource(security);
         } catch (IOException | IllegalArgumentException e) {
