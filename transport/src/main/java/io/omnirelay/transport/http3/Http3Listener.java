@@ -188,7 +188,7 @@ public final class Http3Listener {
 
                 @Override
                 public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                    ctx.close();
+                    ServerConnection.closeAfterError(ctx);
                 }
             });
             return;

@@ -233,7 +233,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // A failed handshake or invalid packets affect only this connection.
         reportRefusal(TlsFailures.refusal(cause), TlsFailures.detail(cause));
-        ctx.close();
+        closeAfterError(ctx);
+    }
+
+    /**
+     * Closes the connection in a task of its own. Netty reports a rejected certificate while it is sending packets, and
+     * closing at that point would discard the TLS alert, so that the client would time out.
+     */
+    static void closeAfterError(ChannelHandlerContext ctx) {
+        ctx.executor().execute(() -> ctx.close());
     }
 
     /** Resets a stream with H3_REQUEST_REJECTED, which means that the request was not processed. */

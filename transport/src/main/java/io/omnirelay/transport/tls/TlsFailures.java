@@ -62,6 +62,9 @@ public final class TlsFailures {
         if (text.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
             return Refusal.NO_CERTIFICATE;
         }
+        if (text.contains("CERTIFICATE_VERIFY_FAILED")) {
+            return Refusal.BAD_CERTIFICATE;
+        }
         if (text.contains("UNSUPPORTED_PROTOCOL") || text.contains("PROTOCOL_VERSION")) {
             return Refusal.TLS_VERSION;
         }

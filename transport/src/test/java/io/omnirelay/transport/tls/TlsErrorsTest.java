@@ -139,12 +139,16 @@ class TlsErrorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"https, optional", "grpc, optional", "https, required", "grpc, required"})
+    @CsvSource({
+        "https, optional", "http3, optional", "grpc, optional",
+        "https, required", "http3, required", "grpc, required"
+    })
     void certificate_expired_isSaid(String transport, String mode) throws Exception {
         LibraryFixture library = mode.equals("required") ? demanding : asking;
         TlsMaterial expired = TestAuthority.material(OLD.client(DAY, ALICE), CA.pem());
         assertThat(failure(library, transport, expired)).hasMessageContaining("client certificate has expired");
-        awaitRefusal(library, "EXPIRED_CERTIFICATE");
+        // QUIC does not tell the server why the verification failed.
+        awaitRefusal(library, transport.equals("http3") ? "BAD_CERTIFICATE" : "EXPIRED_CERTIFICATE");
     }
 
     @ParameterizedTest

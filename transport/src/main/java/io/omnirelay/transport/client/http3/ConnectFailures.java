@@ -3,6 +3,7 @@ package io.omnirelay.transport.client.http3;
 import io.netty.handler.codec.quic.QuicClosedChannelException;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
+import io.omnirelay.transport.tls.ClientTlsFailures;
 import java.net.ConnectException;
 import java.net.PortUnreachableException;
 import java.net.UnknownHostException;
@@ -22,6 +23,15 @@ final class ConnectFailures {
     static Http3ConnectException classify(Throwable cause) {
         if (cause instanceof Http3ConnectException classifiedException) {
             return classifiedException;
+        }
+        if (cause instanceof QuicClosedChannelException closed) {
+            QuicConnectionCloseEvent event = closed.event();
+            if (event != null && event.isTlsError()) {
+                int alert = QuicConnectionCloseEvent.extractTlsError(event.error());
+                Kind kind = alert == ALERT_NO_APPLICATION_PROTOCOL ? Kind.ALPN : Kind.TLS;
+                SSLException received = ClientTlsFailures.received(alert);
+                return new Http3ConnectException(kind, describe(kind, received), received);
+            }
         }
         Kind kind = kindOf(cause);
         return new Http3ConnectException(kind, describe(kind, cause), cause);
@@ -45,14 +55,6 @@ final class ConnectFailures {
             return message.contains("CERTIFICATE_VERIFY_FAILED")
                     ? Kind.UNTRUSTED
                     : message.contains("NO_APPLICATION_PROTOCOL") ? Kind.ALPN : Kind.TLS;
-        }
-        if (cause instanceof QuicClosedChannelException closed) {
-            QuicConnectionCloseEvent event = closed.event();
-            if (event != null && event.isTlsError()) {
-                return QuicConnectionCloseEvent.extractTlsError(event.error()) == ALERT_NO_APPLICATION_PROTOCOL
-                        ? Kind.ALPN
-                        : Kind.TLS;
-            }
         }
         return Kind.OTHER;
     }
