@@ -129,6 +129,9 @@ public final class TestRegistry implements AutoCloseable {
     /**
      * Advances the registry's clock as if no keep-alive had been sent meanwhile, and expires whatever is then due.
      *
+     * <p>Only the registry's clock advances. A client learns of a lost lease at its next keep-alive, and until then two
+     * clients can believe that they hold one lock. Wait for the loss before you assert.
+     *
      * @param time the amount, with millisecond precision
      */
     public void advance(Duration time) {
