@@ -187,7 +187,12 @@ class MeshKitClientTest {
             assertThat(cordons(node)).isGreaterThan(1);
         } else {
             assertThat(cordons(node)).isEqualTo(1);
-            assertThat(thrown.detail()).isEqualTo(failure(code).detail());
+            ErrorDetail expected = failure(code).detail();
+            if (expected.getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN) {
+                assertThat(thrown.detail().getHint()).contains("retry with request id ").endsWith(expected.getHint());
+                expected = expected.toBuilder().setHint(thrown.detail().getHint()).build();
+            }
+            assertThat(thrown.detail()).isEqualTo(expected);
         }
     }
 
