@@ -189,8 +189,11 @@ class MeshKitClientTest {
             assertThat(cordons(node)).isEqualTo(1);
             ErrorDetail expected = failure(code).detail();
             if (expected.getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN) {
-                assertThat(thrown.detail().getHint()).contains("retry with request id ").endsWith(expected.getHint());
-                expected = expected.toBuilder().setHint(thrown.detail().getHint()).build();
+                assertThat(thrown.detail().getHint())
+                        .contains("retry with request id ")
+                        .endsWith(expected.getHint());
+                expected =
+                        expected.toBuilder().setHint(thrown.detail().getHint()).build();
             }
             assertThat(thrown.detail()).isEqualTo(expected);
         }

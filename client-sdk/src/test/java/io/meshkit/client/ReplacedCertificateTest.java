@@ -38,7 +38,8 @@ class ReplacedCertificateTest {
     void runningClient_presentsTheNewCertificateWithoutAFailedCall(TransportMode transport, @TempDir Path directory)
             throws Exception {
         TestTls tls = TestTls.create(directory);
-        Path clientCa = Files.writeString(directory.resolve("clients.pem"), authority.root().certificatePem());
+        Path clientCa = Files.writeString(
+                directory.resolve("clients.pem"), authority.root().certificatePem());
         Path certificate = directory.resolve("client.pem");
         Path key = directory.resolve("client.key");
         issue("old", certificate, key);
@@ -72,7 +73,8 @@ class ReplacedCertificateTest {
     }
 
     private void issue(String name, Path certificate, Path key) throws IOException {
-        Credential issued = authority.issue(CertificateRequest.forClient(name, "spiffe://test/app", Duration.ofHours(1)));
+        Credential issued =
+                authority.issue(CertificateRequest.forClient(name, "spiffe://test/app", Duration.ofHours(1)));
         Files.writeString(certificate, issued.certificatePem());
         Files.writeString(key, issued.privateKeyPem());
     }
@@ -88,7 +90,10 @@ class ReplacedCertificateTest {
             ServerCall<GetPeerRequest, GetPeerResponse> call, Metadata headers) {
         Peer.Builder peer = Peer.newBuilder();
         try {
-            peer.setId(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION).getPeerPrincipal().getName());
+            peer.setId(call.getAttributes()
+                    .get(Grpc.TRANSPORT_ATTR_SSL_SESSION)
+                    .getPeerPrincipal()
+                    .getName());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
