@@ -21,7 +21,11 @@ public interface FatalHandler {
     /** Logs and halts the JVM at once, without shutdown hooks: they could block on what has failed. */
     FatalHandler HALT = (message, cause) -> {
         Logger log = LoggerFactory.getLogger(FatalHandler.class);
-        log.error("FATAL, halting this node: {}", message, cause);
+        log.error(
+                "FATAL, halting this node: {}. Fix the cause below, and start the node again. If it halts again, see"
+                        + " docs/operations/troubleshooting.md",
+                message,
+                cause);
         // Standard error bypasses the log's redaction, so print an exception's message only for types that cannot quote
         // a record's value.
         boolean isSafeToPrint =

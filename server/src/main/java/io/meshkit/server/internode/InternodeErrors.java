@@ -10,10 +10,6 @@ import io.meshkit.v1.ErrorDetail;
 
 /** Creates the errors of calls between members. */
 final class InternodeErrors {
-    static final String FORMER_MEMBER_HINT =
-            "Stop the former member, and replace its directory with the one that omnirelay quorum recover wrote for it."
-                    + " If it is not part of the recovered quorum, leave it stopped.";
-
     private InternodeErrors() {}
 
     // Reaching and authenticating members
@@ -60,12 +56,16 @@ final class InternodeErrors {
                 "Use another node. To add a new node, run: omnirelay quorum members add");
     }
 
-    static RegistryException formerMember(ErrorCode code) {
+    static RegistryException formerMember(ErrorCode code, String node) {
         return RegistryException.of(
                 code,
-                "this node is a member of the former quorum: after a disaster recovery,"
-                        + " the other members reject certificates from before the recovery",
-                FORMER_MEMBER_HINT);
+                node + " is a member of the former quorum, because its certificate predates a disaster recovery",
+                formerMemberHint(node));
+    }
+
+    static String formerMemberHint(String node) {
+        return "Stop " + node + ", and replace its directory with the one that omnirelay quorum recover wrote for it."
+                + " If it is not part of the recovered quorum, leave it stopped.";
     }
 
     // Calls to the leader

@@ -135,7 +135,7 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
         };
     }
 
-    private String nodeName(X509Certificate certificate) {
+    String nodeName(X509Certificate certificate) {
         return nodeOf(certificate).map(NodeId::value).orElse("a node");
     }
 
@@ -167,7 +167,7 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
             LOG.warn(
                     "Refusing {}, a member of the former quorum from before the disaster recovery. {}",
                     nodeName(certificate),
-                    InternodeErrors.FORMER_MEMBER_HINT);
+                    InternodeErrors.formerMemberHint(nodeName(certificate)));
         }
         return certificateStatus;
     }

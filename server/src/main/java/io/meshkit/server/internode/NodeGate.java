@@ -73,7 +73,7 @@ final class NodeGate implements ServerInterceptor {
         Optional<NodeId> caller = certificate.flatMap(revocationCheck::nodeOf);
         String method = call.getMethodDescriptor().getFullMethodName();
         if (certificate.isPresent() && revocationCheck.statusOf(certificate.get()) == CertificateStatus.FORMER) {
-            return Errors.refuse(call, formerMemberError(method));
+            return Errors.refuse(call, formerMemberError(method, certificate.get()));
         }
         if (caller.isEmpty() || !isAllowed(caller.get(), certificate.get(), method)) {
             // Use NO_LEADER, which tells the calling node's client that nothing was done and it may try another node.
@@ -95,8 +95,9 @@ final class NodeGate implements ServerInterceptor {
      * Returns the error for a member from before a disaster recovery. Only Greet gets FORBIDDEN, which the caller logs.
      * The errors of other RPCs may reach clients, so they must be retryable.
      */
-    private static RegistryException formerMemberError(String method) {
-        return InternodeErrors.formerMember(method.equals(GREET_METHOD) ? ErrorCode.FORBIDDEN : ErrorCode.NO_LEADER);
+    private RegistryException formerMemberError(String method, X509Certificate certificate) {
+        ErrorCode code = method.equals(GREET_METHOD) ? ErrorCode.FORBIDDEN : ErrorCode.NO_LEADER;
+        return InternodeErrors.formerMember(code, revocationCheck.nodeName(certificate));
     }
 
     /** Re-authorizes each part of a checkpoint, because a transfer takes minutes. */

@@ -60,15 +60,15 @@ final class MemberErrors {
     static RegistryException invalidAddress(String field, String text) {
         return invalid(
                 field,
-                field + " '" + text + "' is not host:port",
-                "Specify an address such as registry-4.example:9442.");
+                field + " '" + text + "' is not a valid host:port",
+                "Specify the member's host and the port of that listener, from 1 to 65535.");
     }
 
     static RegistryException wildcardAddress(String field, String text) {
         return invalid(
                 field,
                 field + " '" + text + "' is a wildcard address",
-                "Specify the address at which others reach the member, such as registry-4.example:9442.");
+                "Specify the host at which others reach the member, such as registry-4.example.");
     }
 
     // Adding a member

@@ -95,8 +95,9 @@ public record NodeContext(
         if (!principals.hasAdmin() && config.initialState() == ServerConfig.InitialState.NEW) {
             LOG.warn(
                     "The access file {} lists no administrator; add a principal with the scope mesh.admin,"
-                            + " or a new registry will be unusable. If it has already started without one, run"
-                            + " omnirelay mesh access restore with the access file's path on the leader's host",
+                            + " or a new registry will be unusable. If it has already started without one, add it and"
+                            + " run this on the leader's host: omnirelay mesh access restore {}",
+                    config.accessFile(),
                     config.accessFile());
         }
         return principals;

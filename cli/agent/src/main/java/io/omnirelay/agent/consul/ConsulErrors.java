@@ -288,8 +288,8 @@ final class ConsulErrors {
     }
 
     static ApiException missingCheckType(List<String> types) {
-        return ApiException.invalid("A check needs either AliasService or one of the fields " + String.join(", ", types)
-                + ", but not both. Script checks are not supported.");
+        return ApiException.invalid("A check needs either an alias (AliasService or AliasNode) or one of the fields "
+                + String.join(", ", types) + ", but not both. Script checks are not supported.");
     }
 
     static ApiException reservedCheckId(String id) {

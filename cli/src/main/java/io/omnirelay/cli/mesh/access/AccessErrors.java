@@ -50,7 +50,7 @@ final class AccessErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--namespace cannot be used with --as service",
-                "For a service that owns shards, use --as worker --role.");
+                "For a service that owns shards, use --as worker with --role and --namespace.");
     }
 
     static RegistryException applicationWithCluster() {

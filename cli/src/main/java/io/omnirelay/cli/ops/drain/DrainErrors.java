@@ -20,8 +20,9 @@ final class DrainErrors {
     static RegistryException upgradeNotFinalized(String peer) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the quorum cannot move the shards of " + peer + " until its upgrade is finalized",
-                "The peer stays out of service. Once all members run the new version, run: omnirelay quorum upgrade finalize");
+                "the shards of " + peer + " cannot be moved until the quorum's upgrade is finalized",
+                "Return the peer to service with `omnirelay mesh peers resume " + peer + "`. Once all members run the"
+                        + " new version, run `omnirelay quorum upgrade finalize`, and start the drain again.");
     }
 
     static RegistryException approvalRequired(RegistryException refusal) {
