@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -237,10 +238,14 @@ class SupervisionTest {
     }
 
     @Test
-    void lock_thatCannotBeRenewed_killsTheCommand() throws Exception {
+    void lock_thatCannotBeRenewed_killsTheCommand_evenIfTheLogBlocks() throws Exception {
+        Consumer<String> blockingLog = line -> {
+            Await.until(() -> !Processes.runs(file("pid")));
+            log.add(line);
+        };
         Future<Integer> exit;
         try (MeshKitClient own = connect()) {
-            exit = background(() -> lock(own, "lost", Duration.ofSeconds(3), null)
+            exit = background(() -> new LockRun(own, "lost", Duration.ofSeconds(3), null, blockingLog)
                     .run(shell("trap '' TERM; echo $$ >pid; exec sleep 600")));
             Await.until(() -> Processes.runs(file("pid")));
         }

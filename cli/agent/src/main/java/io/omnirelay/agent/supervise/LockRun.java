@@ -198,8 +198,12 @@ public final class LockRun implements WrappedRun {
                 forwardSignal(tree);
             }
             boolean isLockLost = !tree.hasExited();
+            // On another thread, because a blocked standard error must not let the command outlive the lock.
+            Thread notice = Thread.ofPlatform()
+                    .daemon()
+                    .unstarted(() -> log.accept("stopping the command, because lock " + scope + " could not be renewed"));
             if (isLockLost) {
-                log.accept("stopping the command, because lock " + scope + " could not be renewed");
+                notice.start();
             }
             // This also stops the processes that an exited command has left behind.
             if (tree.isRunning()) {
@@ -213,6 +217,7 @@ public final class LockRun implements WrappedRun {
             }
             int exitCode = tree.killAndAwait(log);
             if (isLockLost) {
+                notice.join();
                 throw RunErrors.lockLost(scope);
             }
             interrupted = tree.wasInterrupted();
