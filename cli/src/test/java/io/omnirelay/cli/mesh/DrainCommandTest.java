@@ -11,6 +11,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.ListWorkersResponse;
 import io.meshkit.v1.MutationResult;
@@ -286,6 +287,32 @@ class DrainCommandTest {
                 "ListShards",
                 q -> registry.requests("DrainPeer").isEmpty() ? unserved : ListShardsResponse.getDefaultInstance());
         Cli.Result result = drain("-l", "zone=b", "--exec", "true", "--yes", "--timeout", exitCode == 0 ? "1m" : "5s");
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
+        assertThat(registry.requests("DrainPeer")).hasSize(drains);
+    }
+
+    /** A rollback starts with several broken workers. A restarted one that is still broken must stop the run. */
+    @ParameterizedTest
+    @CsvSource({"true,0,3", "false,6,1"})
+    void fleet_ofBrokenWorkers_continuesOnlyIfRestartsRepairThem(boolean repairs, int exitCode, int drains) {
+        List<String> ids = List.of("w-1", "w-2", "w-3");
+        var workers = ListWorkersResponse.newBuilder();
+        ids.forEach(id -> workers.addWorkersBuilder().setNamespace("orders").setNodeId(id));
+        registry.on("ListWorkers", q -> workers.build());
+        registry.on("ListShards", q -> {
+            var unserved = ListShardsResponse.newBuilder();
+            // Only the check for unserved shards lists a whole namespace.
+            if (!((ListShardsRequest) q).getNamespace().isEmpty()) {
+                ids.stream()
+                        .filter(id -> !repairs || !Files.exists(directory.resolve(id)))
+                        .forEach(id -> unserved.addShardsBuilder().setOwnerNodeId(id).setStatus(ShardStatus.SHARD_STATUS_ACTIVE));
+            }
+            return unserved.build();
+        });
+
+        String restart = "touch " + directory + "/$OMNIRELAY_PEER";
+        Cli.Result result = drain("-l", "zone=a", "--exec", restart, "--yes", "--timeout", repairs ? "1m" : "10s");
+
         assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
         assertThat(registry.requests("DrainPeer")).hasSize(drains);
     }

@@ -30,7 +30,8 @@ final class DrainErrors {
                 refusal.detail().toBuilder()
                         .setHint("An approval covers one change, so drain and resume each peer by its id, without"
                                 + " --selector. For example, run `omnirelay mesh peers drain ID --request-approval`,"
-                                + " and once that is approved, `omnirelay mesh peers drain ID --approval APPROVAL`.")
+                                + " and once that is approved, `omnirelay mesh peers drain ID --approval APPROVAL`."
+                                + " This command may have left peers drained; `omnirelay mesh peers list` shows them.")
                         .build(),
                 refusal);
     }

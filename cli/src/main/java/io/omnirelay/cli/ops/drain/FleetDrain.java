@@ -227,11 +227,12 @@ public final class FleetDrain {
         ServedShards servedShards = new ServedShards(session, poller, checks, peers);
         for (int from = 0; from < peers.size() && !poller.isStopped(); from += plan.batch()) {
             List<String> batch = peers.subList(from, Math.min(peers.size(), from + plan.batch()));
-            if (!servedShards.await(batch)) {
+            List<String> notRestarted = peers.subList(from, peers.size());
+            if (!servedShards.await(notRestarted)) {
                 return;
             }
             batch.forEach(this::beginDrain);
-            if (peerDrain.await(batch) && servedShards.await(batch)) {
+            if (peerDrain.await(batch) && servedShards.await(notRestarted)) {
                 printStatus("drained: " + String.join(", ", batch));
                 List<Peer> drainedPeers = batch.stream().map(peerDrain::get).toList();
                 idsBeforeMaintenance =
@@ -303,9 +304,10 @@ public final class FleetDrain {
                 return Optional.empty();
             }
         }
-        String message =
-                waiting.getFirst().getId() + " is not back yet: waiting for it or a replacement to renew its lease";
-        return Optional.of(new UnmetCondition(message, message));
+        String id = waiting.getFirst().getId();
+        String message = id + " is not back yet: waiting for it or a replacement to renew its lease";
+        return Optional.of(new UnmetCondition(
+                message, message + "; if its replacement was already running, run `omnirelay mesh peers resume " + id + "`"));
     }
 
     /** Returns the peer itself or, once it has left, the peers of its kind that have registered since its drain. */

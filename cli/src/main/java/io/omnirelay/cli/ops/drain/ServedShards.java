@@ -52,7 +52,7 @@ final class ServedShards {
     /**
      * Waits until the shards are served, and returns false if the wait was stopped.
      *
-     * @param ignoredOwners the peers that are about to be restarted, which may be what repairs them
+     * @param ignoredOwners the peers that this run has yet to restart, which may be what repairs them
      */
     boolean await(List<String> ignoredOwners) {
         servedPolls = 0;
@@ -65,9 +65,9 @@ final class ServedShards {
                 if (!owners.isEmpty()) {
                     servedPolls = 0;
                     // The progress text omits the owners, so that their retries do not count as progress.
-                    String text = "shards of " + namespace + " are unserved";
-                    return Optional.of(new UnmetCondition(
-                            PROGRESS_TEXT, text + "; check the logs of their owners: " + String.join(", ", owners)));
+                    String text = "shards of " + namespace + " are unserved; check the logs of their owners ("
+                            + String.join(", ", owners) + "), or start a new run whose --selector includes them";
+                    return Optional.of(new UnmetCondition(PROGRESS_TEXT, text));
                 }
             }
             return namespaces.isEmpty() || ++servedPolls >= POLLS_MIN
