@@ -10,13 +10,10 @@ import io.omnirelay.cli.ops.regions.Regions;
 import io.omnirelay.cli.output.Prose;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
-import java.time.Duration;
 import java.util.List;
 
 /** Warns about the regions that a revocation may not reach. A failed lookup never fails the command. */
 public final class RevocationReach {
-    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
-
     /** What is revoked, which decides where else it can be valid. */
     public enum Target {
         /** One token or certificate, which other regions accept only while credentials are shared. */
@@ -35,14 +32,18 @@ public final class RevocationReach {
     public RevocationReach(Session sessionOfOneRegion, Streams streams) {
         this.session = sessionOfOneRegion;
         this.streams = streams;
-        this.regions = listRegions(sessionOfOneRegion);
+        this.regions = listRegions(sessionOfOneRegion, streams);
     }
 
-    private static ListRegionsResponse listRegions(Session session) {
-        Duration timeout = session.settings().deadline();
+    private static ListRegionsResponse listRegions(Session session, Streams streams) {
         try {
-            return Regions.list(session, timeout.compareTo(LOOKUP_TIMEOUT) < 0 ? timeout : LOOKUP_TIMEOUT);
+            return Regions.listIfAny(session);
         } catch (RegistryException e) {
+            Prose.wrap(
+                    "warning: failed to list the regions: " + e.detail().getMessage()
+                            + ". If the registry has several regions, check that revocations have reached each of them.",
+                    "",
+                    streams.err());
             return ListRegionsResponse.getDefaultInstance();
         }
     }

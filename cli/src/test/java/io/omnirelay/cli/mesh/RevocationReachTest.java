@@ -108,6 +108,16 @@ class RevocationReachTest {
         }
     }
 
+    @Test
+    void end_whenTheRegionsCannotBeListed_warns() {
+        refuse("ListRegions", ErrorCode.NO_LEADER);
+
+        Cli.Result result = run("access end p --timeout 5s");
+
+        assertThat(result.err()).contains("failed to list the regions");
+        assertThat(revokedTokens()).containsExactly("other", "own");
+    }
+
     @ParameterizedTest
     @CsvSource({"ListRegions, false", "GetReplicationStatus, true"})
     void end_whenALookupIsForbidden_succeeds(String method, boolean warns) {
