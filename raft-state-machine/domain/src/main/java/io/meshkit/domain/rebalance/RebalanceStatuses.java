@@ -204,7 +204,7 @@ public final class RebalanceStatuses {
 
     private static String describeProgress(RebalancePlan plan) {
         return "plan " + plan.getId() + ": " + count(plan, RebalanceMove.State.DONE) + " of " + plan.getMovesCount()
-                + " moves done, " + count(plan, RebalanceMove.State.MOVING) + " under way, "
+                + " moves done, " + count(plan, RebalanceMove.State.MOVING) + " in progress, "
                 + count(plan, RebalanceMove.State.SKIPPED) + " skipped, " + count(plan, RebalanceMove.State.FAILED)
                 + " failed";
     }
