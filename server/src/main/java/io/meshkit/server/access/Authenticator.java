@@ -70,8 +70,11 @@ public final class Authenticator {
 
     /** Returns true if the local replica has a revocation for this otherwise valid client certificate. */
     public boolean isRevoked(X509Certificate certificate) {
+        // RegionAuthorities must not be asked without the chain, because it caches its answer for the certificate.
+        List<AuthenticationProvider> mtls =
+                providers.stream().filter(MtlsProvider.class::isInstance).toList();
         try {
-            return authenticate(new PresentedCredentials(null, PeerIdentity.of(certificate)))
+            return authenticate(mtls, new PresentedCredentials(null, PeerIdentity.of(certificate)))
                     .filter(caller -> accessState
                                     .grants(caller)
                                     .checkCredential(accessState.clock().millis())
@@ -146,7 +149,7 @@ public final class Authenticator {
         }
         Caller caller;
         try {
-            Optional<Caller> authenticatedCaller = authenticate(credentials);
+            Optional<Caller> authenticatedCaller = authenticate(providers, credentials);
             if (authenticatedCaller.isEmpty()) {
                 return unauthenticated(AccessErrors.noCredential(), "nobody");
             }
@@ -168,7 +171,8 @@ public final class Authenticator {
         return new Verdict(grants, refusal, caller.principal(), caller.credentialLabel());
     }
 
-    private Optional<Caller> authenticate(PresentedCredentials credentials)
+    private static Optional<Caller> authenticate(
+            List<AuthenticationProvider> providers, PresentedCredentials credentials)
             throws AuthenticationProvider.RefusedException {
         for (AuthenticationProvider provider : providers) {
             Optional<Caller> caller = provider.authenticate(credentials);

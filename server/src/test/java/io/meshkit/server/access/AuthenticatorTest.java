@@ -4,16 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.rpc.FakeReplica;
+import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.SharedCredentials;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.Pem;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,15 +36,20 @@ class AuthenticatorTest {
 
     private final DenialBuffer book = new DenialBuffer("node-1", () -> 8, () -> 1_000);
     private Authenticator authenticator;
+    private RegionAuthorities regionAuthorities;
 
     private final FakeReplica replica = new FakeReplica();
 
     @BeforeEach
     void load() throws Exception {
+        regionAuthorities = new RegionAuthorities(replica, NodeClock.system());
         AccessState state =
                 new AccessState(AccessFile.parse("access.yaml", AccessFileTest.DOCUMENT), replica, NodeClock.system());
         authenticator = new Authenticator(
-                List.of(new TokenProvider(state, TestAccess.uses()), new MtlsProvider(null, NodeClock.system())),
+                List.of(
+                        new TokenProvider(state, TestAccess.uses()),
+                        regionAuthorities,
+                        new MtlsProvider(null, NodeClock.system())),
                 state,
                 new AuthRecheck(ms -> false, System::nanoTime),
                 new Denials(metrics, book));
@@ -79,6 +90,34 @@ class AuthenticatorTest {
     })
     void includes_table(Scope held, Scope needed, boolean included) {
         assertThat(Scopes.includes(held, needed)).isEqualTo(included);
+    }
+
+    @Test
+    void authorize_unrecordedChainOfAnotherRegion_isRefused_afterARevocationCheckToo() throws Exception {
+        CertificateAuthority otherRegion = CertificateAuthority.create("other", Duration.ofDays(1));
+        SharedCredentials.Builder shared = SharedCredentials.newBuilder();
+        shared.addAuthoritiesBuilder()
+                .setCertificate(
+                        ByteString.copyFrom(otherRegion.root().certificate().getEncoded()));
+        WriteBatch batch = new WriteBatch();
+        batch.put(
+                Tables.META,
+                "shared-credentials".getBytes(StandardCharsets.US_ASCII),
+                shared.build().toByteArray());
+        replica.write(batch);
+        regionAuthorities.addTo(Pem.encode(CERTIFICATE));
+        // The TLS handshake verifies the chain, so any certificate of that CA can stand for an intermediate.
+        X509Certificate intermediate = otherRegion
+                .issue(CertificateRequest.forClient("i", "spiffe://c/i", Duration.ofDays(1)))
+                .certificate();
+        X509Certificate leaf = certificate();
+        var credentials = new PresentedCredentials(null, PeerIdentity.of(leaf), List.of(leaf, intermediate));
+
+        assertThat(authenticator.isRevoked(leaf)).isFalse();
+
+        RegistryException refusal = catchThrowableOfType(
+                RegistryException.class, () -> authenticator.authorize(credentials, rule(Scope.SCOPE_READ)));
+        assertThat(refusal).hasMessageContaining("another region");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaStatus;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.WriteBatch;
 import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -123,6 +124,10 @@ public final class FakeReplica implements Replica {
     /** Moves the log's time on, which otherwise is a millisecond per entry. */
     public synchronized void pass(long ms) {
         passedMs += ms;
+    }
+
+    public synchronized void write(WriteBatch batch) {
+        store.write(batch);
     }
 
     public synchronized long index() {
