@@ -64,7 +64,7 @@ final class RefusalLogger implements ClientInterceptor {
             nextWarningNanos = nowNanos + INTERVAL_NANOS;
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "The registry refused the xDS client's credential, so endpoints are not being updated: "
+                    "The xDS client's credential was refused or could not be read, so endpoints are not being updated: "
                             + status.getDescription() + ". If this repeats, check the credential with omnirelay mesh"
                             + " whoami, and replace its files or grant it ResolveService. No restart is needed.");
         }
