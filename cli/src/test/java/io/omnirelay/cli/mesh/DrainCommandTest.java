@@ -305,7 +305,9 @@ class DrainCommandTest {
             if (!((ListShardsRequest) q).getNamespace().isEmpty()) {
                 ids.stream()
                         .filter(id -> !repairs || !Files.exists(directory.resolve(id)))
-                        .forEach(id -> unserved.addShardsBuilder().setOwnerNodeId(id).setStatus(ShardStatus.SHARD_STATUS_ACTIVE));
+                        .forEach(id -> unserved.addShardsBuilder()
+                                .setOwnerNodeId(id)
+                                .setStatus(ShardStatus.SHARD_STATUS_ACTIVE));
             }
             return unserved.build();
         });

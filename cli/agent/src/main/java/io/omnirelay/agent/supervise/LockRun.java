@@ -201,7 +201,8 @@ public final class LockRun implements WrappedRun {
             // On another thread, because a blocked standard error must not let the command outlive the lock.
             Thread notice = Thread.ofPlatform()
                     .daemon()
-                    .unstarted(() -> log.accept("stopping the command, because lock " + scope + " could not be renewed"));
+                    .unstarted(
+                            () -> log.accept("stopping the command, because lock " + scope + " could not be renewed"));
             if (isLockLost) {
                 notice.start();
             }

@@ -307,7 +307,8 @@ public final class FleetDrain {
         String id = waiting.getFirst().getId();
         String message = id + " is not back yet: waiting for it or a replacement to renew its lease";
         return Optional.of(new UnmetCondition(
-                message, message + "; if its replacement was already running, run `omnirelay mesh peers resume " + id + "`"));
+                message,
+                message + "; if its replacement was already running, run `omnirelay mesh peers resume " + id + "`"));
     }
 
     /** Returns the peer itself or, once it has left, the peers of its kind that have registered since its drain. */
