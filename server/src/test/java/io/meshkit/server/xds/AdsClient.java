@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** One xDS stream of either variant, by Envoy's generated stubs, driven step by step. Types are named by their labels. */
@@ -64,8 +65,9 @@ public final class AdsClient implements AutoCloseable {
     }
 
     public AdsClient(Channel channel, String token, boolean isDelta) {
+        // Without a deadline, the stream would get the 20 s of a single call.
         var stub = TestQuorum.as(token, AggregatedDiscoveryServiceGrpc.newStub(channel))
-                .withDeadline(null);
+                .withDeadlineAfter(1, TimeUnit.HOURS);
         whole = isDelta ? null : stub.streamAggregatedResources(receiver());
         delta = isDelta ? stub.deltaAggregatedResources(receiver()) : null;
     }
