@@ -387,7 +387,7 @@ class AccessCommandTest {
         Map.of(
                         "--as worker", "needs --namespace",
                         "--as service", "needs --role",
-                        "--as service --role a --namespace n", "use --as worker --role",
+                        "--as service --role a --namespace n", "use --as worker with --role",
                         "--as worker --namespace n --cluster eu", "--cluster cannot be used with",
                         "--as reader --calls a", "require --as service",
                         "--lock a --config b", "--as is missing",
