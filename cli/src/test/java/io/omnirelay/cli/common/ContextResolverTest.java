@@ -3,6 +3,7 @@ package io.omnirelay.cli.common;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -30,10 +31,10 @@ class ContextResolverTest {
         byDefault = state.resolve("quorum");
         other = directory.resolve("other");
         cli = new Cli(state);
+        // The README's quorum may be running on the default ports.
+        String port = "" + TestPorts.base(1);
         for (Path quorum : List.of(byDefault, other)) {
-            assertThat(cli.run("quorum", "init", "--host", "localhost", "--data", quorum.toString())
-                            .exitCode())
-                    .isZero();
+            cli.ok("quorum", "init", "--host", "localhost", "--base-port", port, "--data", quorum.toString());
         }
     }
 
