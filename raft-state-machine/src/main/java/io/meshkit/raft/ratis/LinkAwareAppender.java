@@ -13,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,7 @@ final class LinkAwareAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
+        resendIfReplyWasLost();
         if (link.trySend()) {
             resetHeartbeatTrigger();
             return null;
@@ -148,5 +150,24 @@ final class LinkAwareAppender extends GrpcLogAppender {
                 ? null
                 : AcknowledgedIndex.writeTo(request.toBuilder(), acknowledged().index())
                         .build();
+    }
+
+    /**
+     * Sends the last entry again if a commit may depend on a reply that was lost with its gRPC stream. A heartbeat
+     * acknowledges nothing, so Ratis would wait for the next entry, which the proposer holds back until this one commits.
+     */
+    private void resendIfReplyWasLost() {
+        FollowerInfo follower = getFollower();
+        long lastSentIndex = follower.getNextIndex() - 1;
+        if (hasPendingDataRequests()
+                || lastSentIndex <= follower.getMatchIndex()
+                || lastSentIndex <= getRaftLog().getLastCommittedIndex()) {
+            return;
+        }
+        // The follower may have committed an entry of an earlier term, and would refuse it.
+        TermIndex lastSent = getRaftLog().getTermIndex(lastSentIndex);
+        if (lastSent != null && lastSent.getTerm() == term) {
+            follower.setNextIndex(lastSentIndex);
+        }
     }
 }

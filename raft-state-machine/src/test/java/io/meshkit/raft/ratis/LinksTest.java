@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -69,6 +70,18 @@ class LinksTest {
         quorum.standings.values().forEach(standing -> standing.passage = passage);
     }
 
+    /** For tests that hold back the followers' replies: the leader must not step down meanwhile. */
+    private void keepLeaderWithoutReplies(Duration electionMin) {
+        RaftTimeouts usual = quorum.timeouts;
+        quorum.timeouts = new RaftTimeouts(
+                electionMin,
+                electionMin.multipliedBy(2),
+                usual.firstElectionMin(),
+                usual.firstElectionMax(),
+                usual.request(),
+                usual.readRound());
+    }
+
     @Test
     void writesAndReads_needNothingButTheLinks() throws Exception {
         RatisReplica leader = startLinked();
@@ -110,15 +123,7 @@ class LinksTest {
 
     @Test
     void pipelinedAppends_areAppliedOnce_whereverTheLinksBreak() throws Exception {
-        // The test holds back the followers' replies, and the leader must not step down meanwhile.
-        RaftTimeouts usual = quorum.timeouts;
-        quorum.timeouts = new RaftTimeouts(
-                Duration.ofSeconds(5),
-                Duration.ofSeconds(10),
-                usual.firstElectionMin(),
-                usual.firstElectionMax(),
-                usual.request(),
-                usual.readRound());
+        keepLeaderWithoutReplies(Duration.ofSeconds(5));
         quorum.entriesInFlightMax = PIPELINED;
         RatisReplica leader = startLinked();
         for (int framesAccepted : List.of(Integer.MAX_VALUE, PIPELINED, 2 * PIPELINED)) {
@@ -146,6 +151,42 @@ class LinksTest {
             quorum.requireSameState();
             assertThat(quorum.read(quorum.follower(), key)).isEqualTo(PIPELINED + 1);
         }
+    }
+
+    @Test
+    void appendWhoseReplyIsLostWithItsGrpcStream_isCommittedWithoutAnotherWrite() throws Exception {
+        // Ratis takes six seconds to close the connections.
+        keepLeaderWithoutReplies(Duration.ofSeconds(10));
+        passWhen(() -> !isOnLink());
+        quorum.startAll();
+        RatisReplica leader = quorum.leader();
+        quorum.stop(quorum.follower().self());
+        quorum.put("a");
+        quorum.requireSameState();
+        CountDownLatch received = new CountDownLatch(1);
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        passWhen(() -> {
+            if (isOnLink()) {
+                return false;
+            }
+            received.countDown();
+            return released.join();
+        });
+
+        CompletableFuture<CommandOutcome> write = leader.propose(TestState.set("b"), 2 * DEADLINE_MS);
+        try {
+            Await.until("the follower to receive the append", () -> received.getCount() == 0);
+            // A heartbeat that overtook the append would reveal a gap, and the leader would send the entry again.
+            passWhen(() -> false);
+            leader.disconnect(quorum.follower().self());
+        } finally {
+            released.complete(true);
+            passWhen(() -> true);
+        }
+
+        write.join();
+        quorum.requireSameState();
+        assertThat(quorum.read(quorum.follower(), "b")).isEqualTo(1);
     }
 
     @Test
