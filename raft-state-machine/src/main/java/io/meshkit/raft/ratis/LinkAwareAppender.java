@@ -7,9 +7,11 @@ import io.meshkit.raft.link.AcknowledgedIndex;
 import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.raft.link.Links;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -140,12 +142,14 @@ final class LinkAwareAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
-        resendIfReplyWasLost();
-        if (link.trySend()) {
-            resetHeartbeatTrigger();
-            return null;
+        AppendEntriesRequestProto request = resendIfReplyWasLost(callId);
+        if (request == null) {
+            if (link.trySend()) {
+                resetHeartbeatTrigger();
+                return null;
+            }
+            request = super.newAppendEntriesRequest(callId, heartbeat || link.blocksGrpc());
         }
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || link.blocksGrpc());
         return request == null
                 ? null
                 : AcknowledgedIndex.writeTo(request.toBuilder(), acknowledged().index())
@@ -153,21 +157,24 @@ final class LinkAwareAppender extends GrpcLogAppender {
     }
 
     /**
-     * Sends the last entry again if a commit may depend on a reply that was lost with its gRPC stream. A heartbeat
-     * acknowledges nothing, so Ratis would wait for the next entry, which the proposer holds back until this one commits.
+     * Returns a request that repeats the last entry, if a commit may depend on a reply that was lost with its gRPC
+     * stream. A heartbeat acknowledges nothing, so Ratis would wait for the next entry, which the proposer holds back
+     * until this one is committed.
+     *
+     * <p>It leaves the follower's next index alone, because a late reply can raise that while Ratis builds a request.
      */
-    private void resendIfReplyWasLost() {
-        FollowerInfo follower = getFollower();
-        long lastSentIndex = follower.getNextIndex() - 1;
+    private @Nullable AppendEntriesRequestProto resendIfReplyWasLost(long callId) throws RaftLogIOException {
+        long index = getFollower().getNextIndex() - 1;
         if (hasPendingDataRequests()
-                || lastSentIndex <= follower.getMatchIndex()
-                || lastSentIndex <= getRaftLog().getLastCommittedIndex()) {
-            return;
+                || index <= getFollower().getMatchIndex()
+                || index <= getRaftLog().getLastCommittedIndex()) {
+            return null;
         }
+        TermIndex previous = getPrevious(index);
+        LogEntryProto entry = getRaftLog().get(index);
         // The follower may have committed an entry of an earlier term, and would refuse it.
-        TermIndex lastSent = getRaftLog().getTermIndex(lastSentIndex);
-        if (lastSent != null && lastSent.getTerm() == term) {
-            follower.setNextIndex(lastSentIndex);
-        }
+        return entry == null || entry.getTerm() != term
+                ? null
+                : getLeaderState().newAppendEntriesRequestProto(getFollower(), List.of(entry), previous, callId);
     }
 }
