@@ -211,7 +211,12 @@ public final class Authorities {
         try {
             recorder.record(localAuthorities.report(false));
         } catch (RegistryException e) {
-            failures.add("the CAs cannot be recorded in the replicated state: " + e.getMessage());
+            // An election or a slow commit must not stop a rotation. The leader records the CAs at its next check.
+            if (e.code().retryable()) {
+                LOG.warn("Failed to record the CAs in the replicated state; will retry: {}", e.getMessage());
+            } else {
+                failures.add("the CAs cannot be recorded in the replicated state: " + e.getMessage());
+            }
         }
         failures.stream()
                 .filter(failure -> !problems.contains(failure))
