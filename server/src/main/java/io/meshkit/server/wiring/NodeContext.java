@@ -95,7 +95,7 @@ public record NodeContext(
         if (!principals.hasAdmin() && config.initialState() == ServerConfig.InitialState.NEW) {
             LOG.warn(
                     "The access file {} lists no administrator; add a principal with the scope mesh.admin,"
-                            + " or a new registry will be unusable. If it has already started without one, add it and"
+                            + " or a new registry will be unusable. If it has already started without one,"
                             + " run this on the leader's host: omnirelay mesh access restore {}",
                     config.accessFile(),
                     config.accessFile());
