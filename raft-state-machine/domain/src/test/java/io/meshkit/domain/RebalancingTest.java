@@ -192,6 +192,39 @@ class RebalancingTest {
     }
 
     @Test
+    void workerThatKeepsRestartingUnderItsIdLosesItsPriorityAtTheSecondRestart() {
+        fleet.shards(16).start("a").settleFor(WHILE);
+        for (int start = 0; start < 2; start++) {
+            fleet.start("b").settleFor(3_000);
+            assertThat(fleet.owned()).containsEntry("b", 8);
+            fleet.die("b");
+            fleet.settle();
+        }
+
+        fleet.start("b").settleFor(20_000);
+        assertThat(fleet.owned()).containsOnlyKeys("a");
+        fleet.settleFor(20_000);
+        assertThat(fleet.owned()).containsEntry("b", 1);
+    }
+
+    @Test
+    void handoverThatOutlastsTheMoveTimeoutFailsTheNamespace() {
+        fleet.shards(16).start("a", "b").settleFor(WHILE);
+        fleet.processes.get("b").stuck = true;
+        registry.mutate(Make.drain("b").toBuilder().setHandOver(true).build());
+        fleet.settleFor(WHILE / 2);
+        assertThat(fleet.status.getState()).isEqualTo(RebalanceState.REBALANCE_STATE_DRAINING);
+
+        fleet.settleFor(WHILE);
+        assertThat(fleet.status.getState()).isEqualTo(RebalanceState.REBALANCE_STATE_FAILED);
+        assertThat(fleet.status.getDetail()).startsWith("worker b has not handed over shard");
+
+        fleet.processes.get("b").stuck = false;
+        fleet.settle();
+        assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_STEADY);
+    }
+
+    @Test
     void replacementOfAWorkerThatStoppedCleanlyGetsItsShareWithinSeconds() {
         fleet.shards(16).start("a").settleFor(WHILE);
         fleet.start("b1").settleFor(3_000).leave("b1");

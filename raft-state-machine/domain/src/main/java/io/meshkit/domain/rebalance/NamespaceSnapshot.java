@@ -68,6 +68,7 @@ final class NamespaceSnapshot {
 
     private final TreeMap<String, Integer> unservedByOwner = new TreeMap<>();
     private int unownedActiveShards;
+    private @Nullable Handover oldestHandover;
     /** When each worker registered, Unix ms, by node id. */
     private final TreeMap<String, Long> workerSinceMs = new TreeMap<>();
 
@@ -86,6 +87,9 @@ final class NamespaceSnapshot {
             double weight,
             double capacity,
             boolean isCandidate) {}
+
+    /** A shard whose holder is not its owner, and the time of its last change, Unix ms. */
+    record Handover(ShardLoad shard, long changedMs) {}
 
     private NamespaceSnapshot(StoreView view, String namespace, ReadMemory memory) {
         this.memory = memory;
@@ -146,6 +150,14 @@ final class NamespaceSnapshot {
 
     int unownedActiveShards() {
         return unownedActiveShards;
+    }
+
+    Optional<Handover> oldestHandover() {
+        return Optional.ofNullable(oldestHandover);
+    }
+
+    boolean hasWorkerRegisteredAfter(String nodeId, long timeMs) {
+        return workerSinceMs.getOrDefault(nodeId, 0L) > timeMs;
     }
 
     /** Returns the workers that registered before the given time and hold a shard. */
@@ -232,6 +244,12 @@ final class NamespaceSnapshot {
                     && shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE
                     && !needsOwner(shardLoad)) {
                 unservedByOwner.merge(shardLoad.owner(), 1, Integer::sum);
+            }
+            if (isHeld && !shardLoad.holder().equals(shardLoad.owner())) {
+                long changedMs = Times.unixMs(shard.getMeta().getUpdatedAt());
+                if (oldestHandover == null || changedMs < oldestHandover.changedMs()) {
+                    oldestHandover = new Handover(shardLoad, changedMs);
+                }
             }
         });
     }

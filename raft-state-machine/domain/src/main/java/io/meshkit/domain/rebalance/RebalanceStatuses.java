@@ -2,6 +2,7 @@ package io.meshkit.domain.rebalance;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.validation.Times;
@@ -96,8 +97,24 @@ public final class RebalanceStatuses {
         status.setImbalancePercent(Math.round(balancer.distribution().imbalance() * 1000) / 10.0)
                 .addAllLoads(snapshot.loads(balancer.distribution()));
         summarize(status, snapshot, balancer, latestPlan, evictedShardCount, nowMs);
+        reportOverdueHandover(status, snapshot, nowMs);
         reportUnserved(status, snapshot.unservedByOwner());
         return status.build();
+    }
+
+    /** A plan reverts its own late moves, but nothing else ends a handover that hangs. */
+    private static void reportOverdueHandover(RebalanceStatus.Builder status, NamespaceSnapshot snapshot, long nowMs) {
+        long timeoutMs = snapshot.policy().moveTimeoutMs();
+        snapshot.oldestHandover()
+                .filter(handover -> nowMs - handover.changedMs() > timeoutMs)
+                .filter(_ -> status.getState() != RebalanceState.REBALANCE_STATE_EXECUTING)
+                .map(NamespaceSnapshot.Handover::shard)
+                .ifPresent(shard -> setSummary(
+                        status,
+                        RebalanceState.REBALANCE_STATE_FAILED,
+                        "worker " + shard.holder() + " has not handed over shard " + shard.id() + " within "
+                                + Quantities.formatMs(timeoutMs) + "; check its log and that of the shard's owner; "
+                                + status.getDetail()));
     }
 
     /** Each handover leaves a shard unserved for a moment, so this is a failure only while no shards are moving. */

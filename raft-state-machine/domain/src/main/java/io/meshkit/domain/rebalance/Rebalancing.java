@@ -143,12 +143,32 @@ public final class Rebalancing {
     /** Returns the newest recent plan that moved shards to a worker which has failed since. */
     private Optional<RebalancePlan> planWithFailedTarget(List<RebalancePlan> plans) {
         return plans.reversed().stream()
-                .filter(plan -> nowMs - Times.unixMs(plan.getCreatedAt()) < CRASH_LOOP_MS)
+                .filter(this::isRecent)
                 .filter(plan -> plan.getMovesList().stream()
                         .map(RebalanceMove::getToNodeId)
                         .distinct()
-                        .anyMatch(snapshot::hasWorkerFailed))
+                        .anyMatch(target -> snapshot.hasWorkerFailed(target) || keepsRestarting(target, plans)))
                 .findFirst();
+    }
+
+    /**
+     * Returns true if the worker has restarted under the same id after each of two recent plans gave it its first
+     * shards. A new registration erases the signs of a crash, and a single restart is usually a deployment.
+     */
+    private boolean keepsRestarting(String worker, List<RebalancePlan> plans) {
+        return plans.stream()
+                        .filter(plan -> isRecent(plan)
+                                && snapshot.hasWorkerRegisteredAfter(worker, Times.unixMs(plan.getCreatedAt()))
+                                && plan.getLoadsList().stream()
+                                        .anyMatch(load -> load.getNodeId().equals(worker)
+                                                && load.getCurrentShards() == 0
+                                                && load.getProposedShards() > 0))
+                        .count()
+                >= 2;
+    }
+
+    private boolean isRecent(RebalancePlan plan) {
+        return nowMs - Times.unixMs(plan.getCreatedAt()) < CRASH_LOOP_MS;
     }
 
     private long cooldownEndMs(List<RebalancePlan> plans) {
