@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -289,6 +290,36 @@ class DrainCommandTest {
         Cli.Result result = drain("-l", "zone=b", "--exec", "true", "--yes", "--timeout", exitCode == 0 ? "1m" : "5s");
         assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
         assertThat(registry.requests("DrainPeer")).hasSize(drains);
+    }
+
+    @Test
+    void fleet_waitsForAHandover_andReportsARestartedWorkerWithoutShards() {
+        var workers = ListWorkersResponse.newBuilder();
+        List.of("w-1", "w-2", "w-4")
+                .forEach(
+                        id -> workers.addWorkersBuilder().setNamespace("orders").setNodeId(id));
+        registry.on("ListWorkers", q -> workers.build());
+        AtomicInteger listsDuringHandover = new AtomicInteger(10);
+        registry.on("ListShards", q -> {
+            var shards = ListShardsResponse.newBuilder();
+            if (!((ListShardsRequest) q).getNamespace().isEmpty() && listsDuringHandover.get() > 0) {
+                if (registry.requests("DrainPeer").isEmpty()) {
+                    listsDuringHandover.decrementAndGet();
+                }
+                shards.addShardsBuilder()
+                        .setOwnerNodeId("w-1")
+                        .setStatus(ShardStatus.SHARD_STATUS_ACTIVE)
+                        .getHolderBuilder()
+                        .setNodeId("w-4");
+            }
+            return shards.build();
+        });
+
+        Cli.Result result = drain("-l", "zone=a", "--exec", "true", "--yes", "--timeout", "1m");
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(listsDuringHandover).hasValue(0);
+        assertThat(result.err()).containsOnlyOnce("without checking that w-1 can serve shards of orders");
     }
 
     /** A rollback starts with several broken workers. A restarted one that is still broken must stop the run. */

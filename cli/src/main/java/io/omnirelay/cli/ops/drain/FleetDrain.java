@@ -231,6 +231,7 @@ public final class FleetDrain {
             if (!servedShards.await(notRestarted)) {
                 return;
             }
+            servedShards.reportUntested(successorIds.values());
             batch.forEach(this::beginDrain);
             if (peerDrain.await(batch) && servedShards.await(notRestarted)) {
                 printStatus("drained: " + String.join(", ", batch));

@@ -11,6 +11,7 @@ import io.meshkit.v1.Worker;
 import io.omnirelay.cli.common.Poller;
 import io.omnirelay.cli.common.Poller.UnmetCondition;
 import io.omnirelay.cli.common.Session;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,23 +51,22 @@ final class ServedShards {
     }
 
     /**
-     * Waits until the shards are served, and returns false if the wait was stopped.
+     * Waits until the shards are served by their owners, and returns false if the wait was stopped.
      *
-     * @param ignoredOwners the peers that this run has yet to restart, which may be what repairs them
+     * @param ignoredWorkers the peers that this run has yet to restart, which may be what repairs them
      */
-    boolean await(List<String> ignoredOwners) {
+    boolean await(List<String> ignoredWorkers) {
         servedPolls = 0;
         return poller.await(() -> {
             for (String namespace : namespaces) {
-                Set<String> owners = checks.read(
-                                "that the shards of " + namespace + " are served", () -> ownersOfUnserved(namespace))
+                Set<String> lateWorkers = checks.read(subject(namespace), () -> lateWorkers(namespace))
                         .orElseGet(TreeSet::new);
-                ignoredOwners.forEach(owners::remove);
-                if (!owners.isEmpty()) {
+                ignoredWorkers.forEach(lateWorkers::remove);
+                if (!lateWorkers.isEmpty()) {
                     servedPolls = 0;
-                    // The progress text omits the owners, so that their retries do not count as progress.
-                    String text = "shards of " + namespace + " are unserved; check the logs of their owners ("
-                            + String.join(", ", owners) + "), or start a new run whose --selector includes them";
+                    // The progress text omits the workers, so that their retries do not count as progress.
+                    String text = "shards of " + namespace + " are unserved or still moving; check the logs of "
+                            + String.join(", ", lateWorkers) + ", or start a new run whose --selector includes them";
                     return Optional.of(new UnmetCondition(PROGRESS_TEXT, text));
                 }
             }
@@ -76,8 +76,40 @@ final class ServedShards {
         });
     }
 
-    private Set<String> ownersOfUnserved(String namespace) {
-        Set<String> workerIds = workers(namespace).map(Worker::getNodeId).collect(Collectors.toSet());
+    /** Reports, once each, the restarted workers that own no shard: they may be broken without showing it. */
+    void reportUntested(Collection<String> restartedPeers) {
+        for (String namespace : namespaces) {
+            checks.read(subject(namespace), () -> workersWithoutShards(namespace)).orElse(Set.of()).stream()
+                    .filter(restartedPeers::contains)
+                    .forEach(worker -> checks.skip(
+                            "that " + worker + " can serve shards of " + namespace,
+                            "it has received none since its restart"));
+        }
+    }
+
+    private static String subject(String namespace) {
+        return "that the shards of " + namespace + " are served";
+    }
+
+    private Set<String> workersWithoutShards(String namespace) {
+        Set<String> workerIds = workerIds(namespace);
+        activeShards(namespace).map(Shard::getOwnerNodeId).forEach(workerIds::remove);
+        return workerIds;
+    }
+
+    /** Returns the workers that have yet to claim or to release a shard. */
+    private Set<String> lateWorkers(String namespace) {
+        Set<String> workerIds = workerIds(namespace);
+        return activeShards(namespace)
+                .filter(shard -> !shard.getHolder().getNodeId().equals(shard.getOwnerNodeId()))
+                .map(shard -> shard.hasHolder() && !shard.getHolder().getAwaitsClaim()
+                        ? shard.getHolder().getNodeId()
+                        : shard.getOwnerNodeId())
+                .filter(workerIds::contains)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private Stream<Shard> activeShards(String namespace) {
         return session.client()
                 .pages(
                         ShardServiceGrpc.getListShardsMethod(),
@@ -87,10 +119,11 @@ final class ServedShards {
                                 .build()),
                         session.settings())
                 .records(Shard.class)
-                .filter(shard -> shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE && !shard.hasHolder())
-                .map(Shard::getOwnerNodeId)
-                .filter(workerIds::contains)
-                .collect(Collectors.toCollection(TreeSet::new));
+                .filter(shard -> shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE);
+    }
+
+    private Set<String> workerIds(String namespace) {
+        return workers(namespace).map(Worker::getNodeId).collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Stream<Worker> workers(String namespace) {
