@@ -96,7 +96,7 @@ class ConsoleIT {
                 "No approval matches",
                 "#transport",
                 "Calls by transport",
-                "#audit",
+                "#audit?kind=shard",
                 "UpsertShard",
                 "#access",
                 "mesh.admin everywhere");
@@ -268,6 +268,51 @@ class ConsoleIT {
         } finally {
             team.process().destroyForcibly();
         }
+    }
+
+    @Test
+    void restrictedCredential_seesItsDocumentChange_andIsToldWhatASearchOmits() throws Exception {
+        Path file = Files.writeString(directory.resolve("shop.txt"), "first-text");
+        cli.ok("mesh", "config", "put", "shop", "-f", file.toString());
+        RunningConsole team = RunningConsole.start(contextOf("shop", "mesh.read --config shop"));
+        try {
+            visit(team, "#config?name=shop");
+            browser.awaitText("first-text");
+
+            cli.ok(
+                    "mesh",
+                    "config",
+                    "put",
+                    "shop",
+                    "-f",
+                    Files.writeString(file, "second-text").toString());
+            browser.awaitText("second-text");
+
+            browser.key("/");
+            browser.await("document.activeElement.name === 'search'");
+            browser.insert("absent");
+            browser.awaitText("only the kinds of records that you may list");
+            browser.press("Close");
+        } finally {
+            team.process().destroyForcibly();
+        }
+    }
+
+    @Test
+    void audit_withOlderEntries_losesNoneWhenNewOnesArrive() throws Exception {
+        String register = "{\"peer\": {\"id\": \"audited\", \"role\": \"r%d\"}, \"replace\": true}";
+        for (int i = 0; i < 55; i++) {
+            admin.post("/meshkit/peers", register.formatted(i));
+        }
+        String rowCount = "document.querySelectorAll('table.audit tbody tr').length";
+        visit(admin, "#audit?kind=peer&name=audited");
+        browser.press("Older");
+        browser.await(rowCount + " === 55");
+
+        admin.post("/meshkit/peers", register.formatted(55));
+
+        browser.await(rowCount + " === 56");
+        cli.ok("mesh", "peers", "deregister", "audited", "--yes");
     }
 
     @Test

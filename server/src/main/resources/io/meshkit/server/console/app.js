@@ -25,6 +25,8 @@ import workers from './workers.js';
 
 const VIEWS = {overview, services, config, mesh, shards, workers, quorum, replication, transport, audit, approvals, access};
 
+const POLL_MS = 3000;
+
 const regions = new Answer('meshkit/replication/regions');
 
 let me = null;
@@ -57,7 +59,7 @@ async function enter() {
 
 /** The registry has moved: the open view asks again for what no watch reports. */
 function moved() {
-  if (live.problem?.status === 401) {
+  if ([live, ...open?.answers ?? []].some(source => source.problem?.status === 401)) {
     // The credential is no longer valid.
     enter();
     return;
@@ -178,4 +180,6 @@ drawBy(draw);
 addEventListener('hashchange', redraw);
 addEventListener('resize', redraw);
 addEventListener('scroll', () => isPast() && redraw(), {passive: true});
+// A user who may not watch is never told that the registry has moved.
+setInterval(() => me && live.state === 'refused' && !document.hidden && moved(), POLL_MS);
 enter();

@@ -23,13 +23,14 @@ function address(cursor) {
 
 /** The newest; older ones are added below as they are asked for. */
 const newest = new Answer(() => address());
+/** All entries that are shown once older ones were asked for, including those that have left the newest page since. */
 let older = {of: '', entries: [], cursor: null};
 
-async function more(cursor) {
+async function more(shown, cursor) {
   const of = address();
   const page = await get(address(cursor));
   if (of === address()) {
-    older = {of, entries: [...(older.of === of ? older.entries : []), ...page.entries], cursor: page.nextCursor};
+    older = {of, entries: [...shown, ...page.entries], cursor: page.nextCursor};
     redraw();
   }
 }
@@ -39,11 +40,13 @@ function entries() {
   if (!first) {
     return {all: [], cursor: ''};
   }
-  if (older.of !== newest.asked) {
+  const known = new Set(first.entries.map(entry => entry.revision));
+  // Without an entry in common, there may be a gap between the two lists.
+  if (older.of !== newest.asked || !older.entries.some(entry => known.has(entry.revision))) {
     return {all: first.entries, cursor: first.nextCursor};
   }
-  const known = new Set(first.entries.map(entry => entry.revision));
-  return {all: [...first.entries, ...older.entries.filter(entry => !known.has(entry.revision))], cursor: older.cursor};
+  older.entries = [...first.entries, ...older.entries.filter(entry => !known.has(entry.revision))];
+  return {all: older.entries, cursor: older.cursor};
 }
 
 const what = entry => (entry.denied.length
@@ -116,7 +119,7 @@ export default {
               </tr>`)}</tbody>
           </table>
           ${newest.value && all.length === 0 ? html`<p class="soft">Nothing matches.</p>` : ''}
-          ${cursor ? html`<p><button type="button" @click=${() => more(cursor)}>Older</button></p>` : ''}
+          ${cursor ? html`<p><button type="button" @click=${() => more(all, cursor)}>Older</button></p>` : ''}
         </div>
         ${chosen ? detail(chosen) : ''}
       </div>`;

@@ -120,7 +120,8 @@ function changes() {
 export function peerPanel(peer, id, state) {
   const close = html`<a class="close" href=${linkWith({peer: ''})} aria-label="Close">Close</a>`;
   if (!peer) {
-    return html`<aside class="side open">${close}<h2>${id}</h2><p class="soft">${state === 'live' ? 'There is no such peer.' : '…'}</p></aside>`;
+    return html`<aside class="side open">${close}<h2>${id}</h2><p class="soft">${
+      {live: 'There is no such peer.', refused: 'You may not list peers. Run: omnirelay mesh peers get ID'}[state] ?? '…'}</p></aside>`;
   }
   const condition = conditionOf(peer);
   return html`

@@ -53,7 +53,8 @@ async function ask(asked, text) {
   if (asked.text.trim() === text) {
     // A half-typed selector and a kind that the user may not read are no failures.
     const problem = results.find(each => each.reason && ![400, 403].includes(each.reason.status))?.reason;
-    Object.assign(asked, {remote: results.flatMap(each => each.value ?? []), isPending: false, problem});
+    const isRestricted = results.some(each => each.reason?.status === 403);
+    Object.assign(asked, {remote: results.flatMap(each => each.value ?? []), isPending: false, problem, isRestricted});
     redraw();
   }
 }
@@ -108,6 +109,9 @@ export function searchDialog(live) {
     return '';
   }
   const found = results(live);
+  const nothing = search.isRestricted || live.state === 'refused'
+    ? 'Nothing matches, but only the kinds of records that you may list were searched.'
+    : 'Nothing matches.';
   return html`
     <dialog id="search" aria-label="Search" @close=${close} @keydown=${event => navigate(event, live)}>
       <div class="command">
@@ -118,6 +122,6 @@ export function searchDialog(live) {
         <li><a href=${each.href} @click=${close}><span class="soft">${each.kind}</span><span>${each.name} <span class="soft">${each.note}</span></span></a></li>`)}</ul>
       <p class="soft" role="status">${search.problem ? `The results may be incomplete: ${search.problem.message}`
         : search.isPending ? 'Searching…' : found.length ? 'Use the arrow keys to choose, and Enter to open.'
-        : search.text.trim() ? 'Nothing matches.' : 'Finds peers, services, config documents, locks, shards and clusters.'}</p>
+        : search.text.trim() ? nothing : 'Finds peers, services, config documents, locks, shards and clusters.'}</p>
     </dialog>`;
 }
