@@ -14,6 +14,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Server-streaming calls as server-sent events. */
@@ -92,6 +93,26 @@ class EventStreamTest {
 
         assertThat(response.statusCode()).isEqualTo(410);
         assertThat(response.headers().firstValue("content-type")).hasValue("application/problem+json");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "unavailable, text/event-stream, last-event-id, 200",
+        "unavailable, text/event-stream, x-other, 503",
+        "unavailable, */*, last-event-id, 503",
+        "fail, text/event-stream, last-event-id, 410"
+    })
+    void stream_failsAtOnce_letsAnEventSourceReconnectAgainIfThatCanHelp(
+            String then, String accept, String header, int status) throws Exception {
+        HttpResponse<String> response = client.send(
+                watch("?then=" + then)
+                        .setHeader("accept", accept)
+                        .header(header, "1")
+                        .build(),
+                BodyHandlers.ofString());
+
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.body().startsWith("retry: 2000\n\nevent: error\n")).isEqualTo(status == 200);
     }
 
     @Test

@@ -329,6 +329,7 @@ public final class LibraryFixture implements AutoCloseable {
             }
             switch (request.getThen()) {
                 case "fail" -> out.onError(Errors.toGrpc(RegistryException.of(ErrorCode.COMPACTED, "gone", "")));
+                case "unavailable" -> out.onError(Errors.toGrpc(RegistryException.of(ErrorCode.NO_LEADER, "none", "")));
                 case "never" -> ((ServerCallStreamObserver<BookResponse>) out).setOnCancelHandler(cancelled::countDown);
                 default -> out.onCompleted();
             }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The HTTP response begins as soon as the service sends its headers, so that the client knows that a quiet stream is
  * open. An error before that is sent as an ordinary RFC 9457 problem document; a later one is an event named
- * {@code error} whose data is the problem.
+ * {@code error} whose data is the problem. A reconnecting {@code EventSource} gets a retryable error as such an event
+ * too, because it gives up for good on any status but 200.
  */
 final class EventStreamReply implements RestReply {
     private final RestExchange restExchange;
@@ -42,10 +43,11 @@ final class EventStreamReply implements RestReply {
 
     @Override
     public synchronized void fail(Status status, RegistryException error, @Nullable Metadata trailers) {
-        if (!started) {
+        if (!started && !(error.code().retryable() && isReconnectingEventSource())) {
             restExchange.fail(status, error, trailers);
             return;
         }
+        start(null, null);
         // The HTTP status 200 has already been sent, so only the gRPC status shows the failure in the metrics.
         restExchange.recordOutcome(status, 200);
         restExchange.exchange().write(ServerSentEvent.error(restExchange.problemText(error, trailers)));
@@ -55,6 +57,11 @@ final class EventStreamReply implements RestReply {
     @Override
     public void onDisconnect() {
         restExchange.onDisconnect(Status.CANCELLED);
+    }
+
+    private boolean isReconnectingEventSource() {
+        HttpHeaders headers = restExchange.exchange().head().headers();
+        return headers.contains("last-event-id") && MediaTypes.EVENT_STREAM.equals(headers.get(HttpHeaderNames.ACCEPT));
     }
 
     private void start(@Nullable Metadata headers, @Nullable Metadata trailers) {
