@@ -87,7 +87,7 @@ public final class RevocationReach {
             return others;
         }
         if (!status.getOwn().getReplication().getCredentialsShared()) {
-            return target == Target.ONE_CREDENTIAL ? List.of() : others;
+            return target == Target.ONE_CREDENTIAL ? stillSharing(status) : others;
         }
         List<String> copying = status.getRegionsList().stream()
                 .filter(region ->
@@ -97,7 +97,17 @@ public final class RevocationReach {
         return others.stream().filter(name -> !copying.contains(name)).toList();
     }
 
+    /** Returns the regions that have not yet learned that sharing was turned off, and so keep their copies. */
+    private static List<String> stillSharing(GetReplicationStatusResponse status) {
+        return status.getRegionsList().stream()
+                .filter(region -> region.getState().getReplication().getCredentialsShared())
+                .map(RegionStatus::getRegion)
+                .toList();
+    }
+
     private void print(String text, String command) {
-        Prose.wrap("warning: " + text + ":\nomnirelay mesh " + command + " --context FILE", "", streams.err());
+        Prose.wrap("warning: " + text + ":", "", streams.err());
+        // The command is not wrapped, because its first line alone would run in the wrong region.
+        streams.err().println("  omnirelay mesh " + command + " --context FILE");
     }
 }

@@ -11,6 +11,7 @@ import io.meshkit.v1.ListBindingsResponse;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.ListTokensResponse;
 import io.meshkit.v1.Region;
+import io.meshkit.v1.RevokeCertificatesResponse;
 import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.Cli;
@@ -89,7 +90,6 @@ class RevocationReachTest {
         "access tokens revoke-batch b, false, true, true",
         "bootstrap revoke-token --batch b, true, true, true",
         "bootstrap revoke-certificate --batch b, false, true, true",
-        "bootstrap revoke-certificate --spiffe-id w, false, true, true",
         "bootstrap revoke-certificate 4a, true, false, true"
     })
     void revoke_warnsOfMissedRegions(String command, boolean shared, boolean reachable, boolean warns) {
@@ -106,6 +106,30 @@ class RevocationReachTest {
         } else {
             assertThat(result.err()).isEmpty();
         }
+    }
+
+    @Test
+    void revokeCertificate_byPath_advisesTheFullSpiffeId() {
+        var response = RevokeCertificatesResponse.newBuilder();
+        response.getRevocationBuilder().setSpiffeId("spiffe://eu/w");
+        registry.on("RevokeCertificates", q -> response.build());
+
+        Cli.Result result = run("bootstrap revoke-certificate --spiffe-id w");
+
+        assertThat(result.err()).contains("may not reach us.", "--spiffe-id spiffe://eu/w --context");
+    }
+
+    @Test
+    void revoke_afterSharingHasEnded_warnsOfARegionThatStillShares() {
+        var status = GetReplicationStatusResponse.newBuilder();
+        status.addRegionsBuilder()
+                .setRegion("us")
+                .getStateBuilder()
+                .getReplicationBuilder()
+                .setCredentialsShared(true);
+        registry.on("GetReplicationStatus", q -> status.build());
+
+        assertThat(run("access tokens revoke t").err()).contains("may not reach us.");
     }
 
     @Test

@@ -74,7 +74,9 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
                     if (batch != null) {
                         reach.warn(Target.JOIN_TOKENS, "bootstrap revoke-certificate --batch", batch);
                     } else if (spiffeId != null) {
-                        reach.warn(Target.MATCHING_CREDENTIALS, "bootstrap revoke-certificate --spiffe-id", spiffeId);
+                        // In another region, the path alone would select that region's own workload.
+                        String fullId = response.getRevocation().getSpiffeId();
+                        reach.warn(Target.MATCHING_CREDENTIALS, "bootstrap revoke-certificate --spiffe-id", fullId);
                     } else {
                         reach.warn(Target.ONE_CREDENTIAL, "bootstrap revoke-certificate", targetName());
                     }
