@@ -60,14 +60,14 @@ export class Registry {
     const deadline = performance.now() + CALL_MS;
     for (;;) {
       const node = this.#current;
-      const { status, answer } = await this.#send(node, method, path, body, headers)
+      const { status, answer, retryAfter } = await this.#send(node, method, path, body, headers)
         .catch((cause) => ({ status: 503, answer: { code: 'UNREACHABLE', detail: cause.message } }));
       if (status < 300) return answer;
       if (![429, 503, 504].includes(status) || performance.now() > deadline) {
         throw new RegistryError(status, answer.code ?? status, answer.detail);
       }
       this.#current = node + 1;
-      await sleep(200);
+      await sleep(status === 429 ? Math.min(1000 * (Number(retryAfter) || 1), CALL_MS) : 200);
     }
   }
 
@@ -82,14 +82,19 @@ export class Registry {
         .on('error', reject)
         .end(body && JSON.stringify(body));
     });
-    return { status: response.statusCode, answer: await json(response) };
+    return { status: response.statusCode, answer: await json(response), retryAfter: response.headers['retry-after'] };
   }
 
   /** Returns the addresses to call. While the registry is unavailable, these are the last known ones. */
-  async resolve(service) {
+  async resolve(service, transport = 'http') {
     try {
       const { endpoints } = await this.call('GET', `/services/${service}/endpoints`);
-      this.#known.set(service, endpoints.filter((one) => !one.leftOut && one.priority === 0).map((one) => one.address));
+      const callable = endpoints.filter((one) => !one.leftOut && one.priority === 0);
+      const matching = callable.filter((one) => one.transport === transport);
+      if (matching.length < callable.length) {
+        console.warn(`${service} does not resolve to ${transport} endpoints; set the transport in its service record`);
+      }
+      this.#known.set(service, matching.map((one) => one.address));
     } catch (error) {
       if (error.status === 404) {
         this.#known.set(service, []);

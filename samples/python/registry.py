@@ -58,19 +58,22 @@ class Registry:
         deadline = time.monotonic() + CALL_SECONDS
         while True:
             node = self._current
+            pause = 0.2
             try:
-                status, answer = self._send(node, method, path, body, headers)
+                status, answer, retry_after = self._send(node, method, path, body, headers)
                 if status < 300:
                     return answer
                 error = RegistryError(status, answer.get("code", status), answer.get("detail"))
                 if status not in (429, 503, 504):
                     raise error
+                if status == 429:
+                    pause = min(float(retry_after or 1), CALL_SECONDS)
             except (OSError, http.client.HTTPException, ValueError) as cause:
                 error = RegistryError(503, "UNREACHABLE", cause)
             if time.monotonic() > deadline:
                 raise error
             self._current = node + 1
-            time.sleep(0.2)
+            time.sleep(pause)
 
     def _send(self, node, method, path, body, headers):
         nodes = re.findall(r'host: "([^"]+)", httpsPort: (\d+)', (self._context / "client.yaml").read_text())
@@ -82,15 +85,18 @@ class Registry:
         try:
             connection.request(method, "/meshkit" + path, body and json.dumps(body), headers)
             response = connection.getresponse()
-            return response.status, json.load(response)
+            return response.status, json.load(response), response.getheader("Retry-After")
         finally:
             connection.close()
 
-    def resolve(self, service):
+    def resolve(self, service, transport="http"):
         """Returns the addresses to call. While the registry is unavailable, these are the last known ones."""
         try:
             endpoints = self.call("GET", f"/services/{service}/endpoints")["endpoints"]
-            self._known[service] = [one["address"] for one in endpoints if not one["leftOut"] and one["priority"] == 0]
+            usable = [one for one in endpoints if not one["leftOut"] and one["priority"] == 0]
+            self._known[service] = [one["address"] for one in usable if one["transport"] == transport]
+            if len(self._known[service]) < len(usable):
+                log.warning("%s does not resolve to %s endpoints; set the transport in its service record", service, transport)
         except RegistryError as error:
             if error.status == 404:
                 self._known[service] = []
