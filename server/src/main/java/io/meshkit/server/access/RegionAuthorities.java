@@ -8,10 +8,12 @@ import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.raft.Replica;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.SharedCredentials;
 import io.meshkit.v1.SharedCredentials.Authority;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.transport.tls.PemMaterial;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -48,7 +50,7 @@ public final class RegionAuthorities implements AuthenticationProvider {
     private final Map<X509Certificate, Boolean> foreignByCertificate =
             new MapMaker().weakKeys().makeMap();
 
-    private volatile List<Authority> lastAddedCas = List.of();
+    private volatile SharedCredentials lastAddedCas = SharedCredentials.getDefaultInstance();
 
     public RegionAuthorities(Replica replica, InstantSource clock) {
         this.clock = clock;
@@ -57,7 +59,7 @@ public final class RegionAuthorities implements AuthenticationProvider {
 
     /** Appends the other regions' unexpired CAs to the PEM text of {@code tls.client.ca}. */
     public String addTo(String configuredPem) {
-        List<Authority> storedCas = readStoredCas();
+        SharedCredentials storedCas = readStoredCas();
         StringBuilder pem = new StringBuilder(configuredPem);
         for (X509Certificate authority : certificates(storedCas)) {
             boolean hasExpired = authority.getNotAfter().toInstant().isBefore(clock.instant());
@@ -71,13 +73,16 @@ public final class RegionAuthorities implements AuthenticationProvider {
         return pem.toString();
     }
 
-    /** Parses stored CAs, and leaves out any that is damaged. */
-    public static List<X509Certificate> certificates(List<Authority> storedCas) {
+    /** Parses stored CAs, and leaves out any that is retired or damaged. */
+    public static List<X509Certificate> certificates(SharedCredentials storedCas) {
         List<X509Certificate> certificates = new ArrayList<>();
-        for (Authority storedCa : storedCas) {
+        for (Authority storedCa : storedCas.getAuthoritiesList()) {
             try {
-                certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
-                        .generateCertificate(storedCa.getCertificate().newInput()));
+                X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
+                        .generateCertificate(storedCa.getCertificate().newInput());
+                if (!isRetired(storedCas, storedCa.getQuorumId(), certificate)) {
+                    certificates.add(certificate);
+                }
             } catch (CertificateException e) {
                 LOG.warn(
                         "Ignoring a workload CA copied from another region (quorum {}), because its"
@@ -91,12 +96,21 @@ public final class RegionAuthorities implements AuthenticationProvider {
         return certificates;
     }
 
+    private static boolean isRetired(SharedCredentials storedCas, String quorumId, X509Certificate authority) {
+        // Generation 0 marks a CA that the operator supplied, which a rotation leaves alone.
+        int generation = QuorumAuthority.WORKLOADS.generation(quorumId, authority);
+        return generation > 0
+                && storedCas.getRetiredAuthoritiesList().stream()
+                        .anyMatch(retired ->
+                                retired.getQuorumId().equals(quorumId) && retired.getGeneration() >= generation);
+    }
+
     /** Whether the stored CAs differ from those that {@link #addTo} last added. */
     public boolean hasChanged() {
         return !readStoredCas().equals(lastAddedCas);
     }
 
-    private List<Authority> readStoredCas() {
+    private SharedCredentials readStoredCas() {
         try (StoreSnapshot view = replica.snapshot()) {
             return CredentialCopies.authorities(view);
         }

@@ -3,6 +3,7 @@ package io.meshkit.server.replication;
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.access.RecordedAuthorities;
 import io.meshkit.domain.access.TokenKind;
 import io.meshkit.domain.bootstrap.CertificateKind;
 import io.meshkit.domain.bootstrap.RevocationKind;
@@ -13,12 +14,15 @@ import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.RegionAuthorities;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuthorityKind;
 import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.ListSharedCredentialsRequest;
 import io.meshkit.v1.ListSharedCredentialsResponse;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.SharedCredentials.Authority;
+import io.meshkit.v1.SharedCredentials.RetiredAuthorities;
 import io.omnirelay.pki.Pem;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -74,7 +78,7 @@ public final class CredentialSource implements ApplyListener {
 
     /**
      * Returns one page of this region's credentials. The first page (empty {@code fromKey}) also has the workload CAs
-     * of this region and those copied from other regions.
+     * of this region and those copied from other regions, and says which of them are retired.
      */
     ListSharedCredentialsResponse list(ListSharedCredentialsRequest request) {
         try (StoreSnapshot view = replica.snapshot()) {
@@ -92,7 +96,8 @@ public final class CredentialSource implements ApplyListener {
             if (request.getFromKey().isEmpty()) {
                 page.getCredentialsBuilder()
                         .addAllAuthorities(localAuthorities())
-                        .addAllAuthorities(CredentialCopies.authorities(view));
+                        .addAllRetiredAuthorities(localRetirement(view))
+                        .mergeFrom(CredentialCopies.authorities(view));
             }
             return page.build();
         }
@@ -120,6 +125,17 @@ public final class CredentialSource implements ApplyListener {
             }
         }
         return builder.build();
+    }
+
+    private List<RetiredAuthorities> localRetirement(StoreView view) {
+        int generation = RecordedAuthorities.newestRetiredGeneration(
+                RecordedAuthorities.read(view), AuthorityKind.AUTHORITY_KIND_WORKLOAD);
+        return generation == 0
+                ? List.of()
+                : List.of(RetiredAuthorities.newBuilder()
+                        .setQuorumId(quorumId)
+                        .setGeneration(generation)
+                        .build());
     }
 
     private List<Authority> localAuthorities() {

@@ -112,6 +112,9 @@ public final class FeatureLevel {
      */
     public static final int REGION_RECOVERY = 5;
 
+    /** Regions that share credentials learn which workload CAs the others have retired. */
+    public static final int SHARED_RETIREMENTS = 5;
+
     /** The highest level that this version supports. Levels 1 to 4 are released and must not change. */
     public static final int NEWEST = 5;
 

@@ -30,6 +30,7 @@ import io.meshkit.v1.Replication;
 import io.meshkit.v1.ShareCredentialsRequest;
 import io.meshkit.v1.SharedCredentials;
 import io.meshkit.v1.SharedCredentials.Authority;
+import io.meshkit.v1.SharedCredentials.RetiredAuthorities;
 import io.meshkit.v1.WorkloadCertificate;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -82,12 +83,10 @@ public final class CredentialCopies {
         }
     }
 
-    /** Returns the workload CAs of other regions, oldest first. */
-    public static List<Authority> authorities(StoreView view) {
+    /** Returns the workload CAs of other regions, oldest first, and which of them are retired. */
+    public static SharedCredentials authorities(StoreView view) {
         byte[] row = view.get(Tables.META, stateRowKey());
-        return row == null
-                ? List.of()
-                : Bytes.parse(SharedCredentials.parser(), row).getAuthoritiesList();
+        return row == null ? SharedCredentials.getDefaultInstance() : Bytes.parse(SharedCredentials.parser(), row);
     }
 
     /** Returns the entries of another region's page that are new to this region. */
@@ -110,13 +109,26 @@ public final class CredentialCopies {
         page.getCertificatesList().stream()
                 .filter(entry -> isNew(view, entry, nowMs))
                 .forEach(newEntries::addCertificates);
-        List<Authority> storedAuthorities = authorities(view);
-        page.getAuthoritiesList().stream()
-                .filter(entry -> isForeign(view, entry.getQuorumId()) && !storedAuthorities.contains(entry))
-                .distinct()
-                .limit(Math.max(0, AUTHORITIES_MAX - storedAuthorities.size()))
-                .forEach(newEntries::addAuthorities);
+        SharedCredentials stored = authorities(view);
+        newEntries.addAllAuthorities(
+                newAuthorities(view, page.getAuthoritiesList(), stored.getAuthoritiesList(), Authority::getQuorumId));
+        if (FeatureLevel.of(StateRows.read(view)) >= FeatureLevel.SHARED_RETIREMENTS) {
+            newEntries.addAllRetiredAuthorities(newAuthorities(
+                    view,
+                    page.getRetiredAuthoritiesList(),
+                    stored.getRetiredAuthoritiesList(),
+                    RetiredAuthorities::getQuorumId));
+        }
         return newEntries.build();
+    }
+
+    private static <T> List<T> newAuthorities(
+            StoreView view, List<T> offered, List<T> stored, Function<T, String> quorumId) {
+        return offered.stream()
+                .filter(entry -> isForeign(view, quorumId.apply(entry)) && !stored.contains(entry))
+                .distinct()
+                .limit(Math.max(0, AUTHORITIES_MAX - stored.size()))
+                .toList();
     }
 
     private static boolean isNew(StoreView view, AccessToken token, long nowMs) {
@@ -199,11 +211,11 @@ public final class CredentialCopies {
         newEntries.getCertificatesList().forEach(entry -> ReplicatedCertificates.merge(context, entry));
         context.putMeta(
                 stateRowKey(),
-                SharedCredentials.newBuilder()
-                        .addAllAuthorities(authorities(view))
+                authorities(view).toBuilder()
                         .addAllAuthorities(newEntries.getAuthoritiesList())
+                        .addAllRetiredAuthorities(newEntries.getRetiredAuthoritiesList())
                         .build());
-        if (newEntries.getAuthoritiesCount() > 0) {
+        if (newEntries.getAuthoritiesCount() + newEntries.getRetiredAuthoritiesCount() > 0) {
             // The CAs are not stored as records, so adding one would otherwise create no revision and no audit entry.
             context.forceAuditEntry();
         }
