@@ -216,7 +216,7 @@ class RebalancingTest {
         assertThat(fleet.status.getState()).isEqualTo(RebalanceState.REBALANCE_STATE_DRAINING);
 
         fleet.settleFor(WHILE);
-        assertThat(fleet.status.getState()).isEqualTo(RebalanceState.REBALANCE_STATE_FAILED);
+        assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_FAILED);
         assertThat(fleet.status.getDetail()).startsWith("worker b has not handed over shard");
 
         fleet.processes.get("b").stuck = false;

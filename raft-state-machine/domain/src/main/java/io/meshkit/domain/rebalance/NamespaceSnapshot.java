@@ -68,7 +68,10 @@ final class NamespaceSnapshot {
 
     private final TreeMap<String, Integer> unservedByOwner = new TreeMap<>();
     private int unownedActiveShards;
-    private @Nullable Handover oldestHandover;
+    /** Of the shards whose holder is not their owner, the one that has been unchanged the longest. */
+    private @Nullable ShardLoad oldestHandover;
+
+    private long oldestHandoverMs = Long.MAX_VALUE;
     /** When each worker registered, Unix ms, by node id. */
     private final TreeMap<String, Long> workerSinceMs = new TreeMap<>();
 
@@ -87,9 +90,6 @@ final class NamespaceSnapshot {
             double weight,
             double capacity,
             boolean isCandidate) {}
-
-    /** A shard whose holder is not its owner, and the time of its last change, Unix ms. */
-    record Handover(ShardLoad shard, long changedMs) {}
 
     private NamespaceSnapshot(StoreView view, String namespace, ReadMemory memory) {
         this.memory = memory;
@@ -152,8 +152,9 @@ final class NamespaceSnapshot {
         return unownedActiveShards;
     }
 
-    Optional<Handover> oldestHandover() {
-        return Optional.ofNullable(oldestHandover);
+    /** Returns a shard that is being handed over, and has not changed for longer than the move timeout. */
+    Optional<ShardLoad> overdueHandover(long nowMs) {
+        return Optional.ofNullable(oldestHandover).filter(_ -> nowMs - oldestHandoverMs > policy.moveTimeoutMs());
     }
 
     boolean hasWorkerRegisteredAfter(String nodeId, long timeMs) {
@@ -247,8 +248,9 @@ final class NamespaceSnapshot {
             }
             if (isHeld && !shardLoad.holder().equals(shardLoad.owner())) {
                 long changedMs = Times.unixMs(shard.getMeta().getUpdatedAt());
-                if (oldestHandover == null || changedMs < oldestHandover.changedMs()) {
-                    oldestHandover = new Handover(shardLoad, changedMs);
+                if (changedMs < oldestHandoverMs) {
+                    oldestHandover = shardLoad;
+                    oldestHandoverMs = changedMs;
                 }
             }
         });

@@ -105,10 +105,8 @@ public final class RebalanceStatuses {
     /** A plan reverts its own late moves, but nothing else ends a handover that hangs. */
     private static void reportOverdueHandover(RebalanceStatus.Builder status, NamespaceSnapshot snapshot, long nowMs) {
         long timeoutMs = snapshot.policy().moveTimeoutMs();
-        snapshot.oldestHandover()
-                .filter(handover -> nowMs - handover.changedMs() > timeoutMs)
+        snapshot.overdueHandover(nowMs)
                 .filter(_ -> status.getState() != RebalanceState.REBALANCE_STATE_EXECUTING)
-                .map(NamespaceSnapshot.Handover::shard)
                 .ifPresent(shard -> setSummary(
                         status,
                         RebalanceState.REBALANCE_STATE_FAILED,

@@ -3,6 +3,7 @@ package io.meshkit.domain.rebalance;
 import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rebalance.policy.MaintenanceWindows;
 import io.meshkit.domain.shards.OwnerEligibility;
@@ -84,6 +85,14 @@ public final class Rebalancing {
         if (!assignments.isEmpty()) {
             return new NextAction(assignments, status, unevenSinceMs, nowMs);
         }
+        // Reads take their time from the last log entry, so an idle registry needs one to show that this is overdue.
+        if (snapshot.overdueHandover(nowMs).isPresent()
+                && snapshot.overdueHandover(StateRows.read(view).getTimeMs()).isEmpty()) {
+            Message noMoves = MoveShardsRequest.newBuilder()
+                    .setNamespace(snapshot.namespace())
+                    .build();
+            return new NextAction(List.of(noMoves), status, unevenSinceMs, nowMs);
+        }
         RebalancePlan openPlan = Plans.findOpen(plans);
         if (openPlan != null) {
             PlanSteps.Steps steps = PlanSteps.next(view, openPlan, nowMs);
@@ -156,15 +165,18 @@ public final class Rebalancing {
      * shards. A new registration erases the signs of a crash, and a single restart is usually a deployment.
      */
     private boolean keepsRestarting(String worker, List<RebalancePlan> plans) {
-        return plans.stream()
-                        .filter(plan -> isRecent(plan)
-                                && snapshot.hasWorkerRegisteredAfter(worker, Times.unixMs(plan.getCreatedAt()))
-                                && plan.getLoadsList().stream()
-                                        .anyMatch(load -> load.getNodeId().equals(worker)
-                                                && load.getCurrentShards() == 0
-                                                && load.getProposedShards() > 0))
-                        .count()
-                >= 2;
+        long restarts = plans.stream()
+                .filter(plan -> isRecent(plan) && gaveFirstShards(plan, worker))
+                .filter(plan -> snapshot.hasWorkerRegisteredAfter(worker, Times.unixMs(plan.getCreatedAt())))
+                .count();
+        return restarts >= 2;
+    }
+
+    private static boolean gaveFirstShards(RebalancePlan plan, String worker) {
+        return plan.getLoadsList().stream()
+                        .anyMatch(load -> load.getNodeId().equals(worker) && load.getCurrentShards() == 0)
+                && plan.getMovesList().stream()
+                        .anyMatch(move -> move.getToNodeId().equals(worker) && move.getAttempts() > 0);
     }
 
     private boolean isRecent(RebalancePlan plan) {
