@@ -241,7 +241,9 @@ public final class FleetDrain {
                 resumePeers(drainedPeers, runMaintenance(batch));
             }
         }
-        servedShards.await(List.of());
+        if (servedShards.await(List.of())) {
+            servedShards.reportUntested(successorIds.values());
+        }
     }
 
     /** Runs {@code --exec} or prompts the operator. Returns the failure reason for each peer that must stay drained. */

@@ -12,6 +12,7 @@ import io.omnirelay.cli.common.Poller;
 import io.omnirelay.cli.common.Poller.UnmetCondition;
 import io.omnirelay.cli.common.Session;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +25,6 @@ final class ServedShards {
     /** One is not enough, because a worker that fails to start a shard holds it briefly on each attempt. */
     private static final int POLLS_MIN = 3;
 
-    private static final String PROGRESS_TEXT = "waiting until the workers serve all their shards";
     private static final PageRequest PAGE =
             PageRequest.newBuilder().setSize(500).build();
 
@@ -33,6 +33,8 @@ final class ServedShards {
     private final OptionalChecks checks;
     private final Set<String> namespaces;
     private int servedPolls;
+    /** The shards that this wait has found unserved or moving. A new one is progress, and a retry is not. */
+    private final Set<String> lateShards = new HashSet<>();
 
     /** Covers the namespaces in which the given peers have workers. */
     ServedShards(Session session, Poller poller, OptionalChecks checks, List<String> peers) {
@@ -57,6 +59,7 @@ final class ServedShards {
      */
     boolean await(List<String> ignoredWorkers) {
         servedPolls = 0;
+        lateShards.clear();
         return poller.await(() -> {
             for (String namespace : namespaces) {
                 Set<String> lateWorkers = checks.read(subject(namespace), () -> lateWorkers(namespace))
@@ -64,20 +67,29 @@ final class ServedShards {
                 ignoredWorkers.forEach(lateWorkers::remove);
                 if (!lateWorkers.isEmpty()) {
                     servedPolls = 0;
-                    // The progress text omits the workers, so that their retries do not count as progress.
                     String text = "shards of " + namespace + " are unserved or still moving; check the logs of "
                             + String.join(", ", lateWorkers) + ", or start a new run whose --selector includes them";
-                    return Optional.of(new UnmetCondition(PROGRESS_TEXT, text));
+                    return Optional.of(new UnmetCondition(progressText(), text));
                 }
             }
             return namespaces.isEmpty() || ++servedPolls >= POLLS_MIN
                     ? Optional.empty()
-                    : Optional.of(new UnmetCondition(PROGRESS_TEXT, "the workers do not keep serving their shards"));
+                    : Optional.of(new UnmetCondition(progressText(), "the workers do not keep serving their shards"));
         });
+    }
+
+    private String progressText() {
+        return "waiting until the workers serve all their shards"
+                + (lateShards.isEmpty()
+                        ? ""
+                        : " (" + lateShards.size() + " unserved or moved so far; see mesh shards rebalance status)");
     }
 
     /** Reports, once each, the restarted workers that own no shard: they may be broken without showing it. */
     void reportUntested(Collection<String> restartedPeers) {
+        if (restartedPeers.isEmpty()) {
+            return;
+        }
         for (String namespace : namespaces) {
             checks.read(subject(namespace), () -> workersWithoutShards(namespace)).orElse(Set.of()).stream()
                     .filter(restartedPeers::contains)
@@ -100,13 +112,16 @@ final class ServedShards {
     /** Returns the workers that have yet to claim or to release a shard. */
     private Set<String> lateWorkers(String namespace) {
         Set<String> workerIds = workerIds(namespace);
-        return activeShards(namespace)
-                .filter(shard -> !shard.getHolder().getNodeId().equals(shard.getOwnerNodeId()))
-                .map(shard -> shard.hasHolder() && !shard.getHolder().getAwaitsClaim()
-                        ? shard.getHolder().getNodeId()
-                        : shard.getOwnerNodeId())
-                .filter(workerIds::contains)
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> lateWorkers = new TreeSet<>();
+        activeShards(namespace).forEach(shard -> {
+            String holder = shard.getHolder().getNodeId();
+            String awaited = shard.hasHolder() && !shard.getHolder().getAwaitsClaim() ? holder : shard.getOwnerNodeId();
+            if (!holder.equals(shard.getOwnerNodeId()) && workerIds.contains(awaited)) {
+                lateWorkers.add(awaited);
+                lateShards.add(namespace + "/" + shard.getShardId());
+            }
+        });
+        return lateWorkers;
     }
 
     private Stream<Shard> activeShards(String namespace) {
