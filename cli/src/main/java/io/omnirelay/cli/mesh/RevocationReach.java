@@ -97,10 +97,11 @@ public final class RevocationReach {
         return others.stream().filter(name -> !copying.contains(name)).toList();
     }
 
-    /** Returns the regions that have not yet learned that sharing was turned off, and so keep their copies. */
+    /** Returns the regions that may not have learned yet that sharing was turned off, and so may keep their copies. */
     private static List<String> stillSharing(GetReplicationStatusResponse status) {
         return status.getRegionsList().stream()
-                .filter(region -> region.getState().getReplication().getCredentialsShared())
+                .filter(region ->
+                        !region.hasState() || region.getState().getReplication().getCredentialsShared())
                 .map(RegionStatus::getRegion)
                 .toList();
     }

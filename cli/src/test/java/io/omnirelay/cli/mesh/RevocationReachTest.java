@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Revokes in region eu, which replicates with us. */
 class RevocationReachTest {
@@ -95,7 +96,7 @@ class RevocationReachTest {
     void revoke_warnsOfMissedRegions(String command, boolean shared, boolean reachable, boolean warns) {
         var status = GetReplicationStatusResponse.newBuilder();
         status.getOwnBuilder().getReplicationBuilder().setCredentialsShared(shared);
-        status.addRegionsBuilder().setRegion("us").setReachable(reachable);
+        status.addRegionsBuilder().setRegion("us").setReachable(reachable).setState(status.getOwn());
         registry.on("GetReplicationStatus", q -> status.build());
 
         Cli.Result result = run(command);
@@ -119,14 +120,14 @@ class RevocationReachTest {
         assertThat(result.err()).contains("may not reach us.", "--spiffe-id spiffe://eu/w --context");
     }
 
-    @Test
-    void revoke_afterSharingHasEnded_warnsOfARegionThatStillShares() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void revoke_afterSharingHasEnded_warnsOfARegionThatMayStillShare(boolean isKnown) {
         var status = GetReplicationStatusResponse.newBuilder();
-        status.addRegionsBuilder()
-                .setRegion("us")
-                .getStateBuilder()
-                .getReplicationBuilder()
-                .setCredentialsShared(true);
+        var region = status.addRegionsBuilder().setRegion("us");
+        if (isKnown) {
+            region.getStateBuilder().getReplicationBuilder().setCredentialsShared(true);
+        }
         registry.on("GetReplicationStatus", q -> status.build());
 
         assertThat(run("access tokens revoke t").err()).contains("may not reach us.");
