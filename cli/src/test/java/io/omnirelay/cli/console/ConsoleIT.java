@@ -274,7 +274,7 @@ class ConsoleIT {
     void restrictedCredential_seesItsDocumentChange_andIsToldWhatASearchOmits() throws Exception {
         Path file = Files.writeString(directory.resolve("shop.txt"), "first-text");
         cli.ok("mesh", "config", "put", "shop", "-f", file.toString());
-        RunningConsole team = RunningConsole.start(contextOf("shop", "mesh.read --config shop"));
+        RunningConsole team = RunningConsole.start(contextOf("shop", "mesh.operate --config shop"));
         try {
             visit(team, "#config?name=shop");
             browser.awaitText("first-text");
@@ -293,6 +293,14 @@ class ConsoleIT {
             browser.insert("absent");
             browser.awaitText("only the kinds of records that you may list");
             browser.press("Close");
+
+            browser.await("document.querySelector('.CodeMirror')?.CodeMirror.getOption('readOnly') === false");
+            browser.eval("document.querySelector('.CodeMirror').CodeMirror.focus()");
+            browser.insert("edited");
+            cli.ok("mesh", "config", "delete", "shop", "--yes");
+            browser.awaitText("it is created again");
+            browser.await("document.querySelector('[aria-label=\"Save shop\"]') !== null");
+            browser.press("Discard my changes");
         } finally {
             team.process().destroyForcibly();
         }
@@ -313,6 +321,36 @@ class ConsoleIT {
 
         browser.await(rowCount + " === 56");
         cli.ok("mesh", "peers", "deregister", "audited", "--yes");
+    }
+
+    @Test
+    void search_findsSeveralLabels_andAnExactNameAmongManyMatches() throws Exception {
+        for (int i = 0; i < 7; i++) {
+            admin.put("/meshkit/config/a" + i + "-carts", "{\"document\": {}}");
+        }
+        admin.put("/meshkit/config/carts", "{\"document\": {}, \"setLabels\": {\"a\": \"b\", \"c\": \"d\"}}");
+
+        for (String text : List.of("a=b c=d", "a=b,c=d", "carts")) {
+            visit(admin, "#access");
+            browser.key("/");
+            browser.await("document.activeElement.name === 'search'");
+            browser.insert(text);
+            browser.awaitText(text.equals("carts") ? "More records may match" : "Use the arrow keys");
+            browser.key("Enter");
+            browser.await("location.hash === '#config?name=carts'");
+        }
+    }
+
+    @Test
+    void audit_showsThatAValueChangedItsType() throws Exception {
+        admin.put("/meshkit/config/typed", "{\"document\": {\"port\": 8080}}");
+        admin.put("/meshkit/config/typed", "{\"document\": {\"port\": \"8080\"}}");
+
+        visit(admin, "#audit?kind=config&name=typed");
+        browser.awaitText("config typed");
+        browser.eval("document.querySelector('.audit tbody a').click()");
+
+        browser.awaitText("\"port\": \"8080\"");
     }
 
     @Test

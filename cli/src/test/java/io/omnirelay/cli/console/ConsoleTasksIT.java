@@ -6,7 +6,9 @@ import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -275,6 +277,25 @@ class ConsoleTasksIT {
         assertThat(browser.eval("(table => table.offsetWidth <= table.parentNode.offsetWidth)"
                         + "(document.querySelector('.audit'))"))
                 .isEqualTo("true");
+    }
+
+    @Test
+    void audit_findsAnEntryBehindAnEmptyPage() throws Exception {
+        store("needle", SETTINGS);
+        Random random = new Random(1);
+        byte[] bytes = new byte[250_000];
+        for (int i = 0; i < 48; i++) {
+            random.nextBytes(bytes);
+            console.put("/meshkit/config/large", """
+                    {"text": {"format": "text", "content": "%s"}}""".formatted(HexFormat.of().formatHex(bytes)));
+        }
+        String firstPage = console.send("GET", "/meshkit/audit?descending=true&kind=config&name=needle", "")
+                .body();
+        assertThat(firstPage).contains("nextCursor").doesNotContain("PutConfig");
+
+        visit("#audit?kind=config&name=needle");
+
+        browser.awaitText("config needle");
     }
 
     /** This test runs last, because it leaves no quorum. */

@@ -45,7 +45,14 @@ record RunningConsole(Process process, String address) {
 
     /** Has a record made, or fails. */
     void post(String path, String body) throws IOException, InterruptedException {
-        HttpResponse<String> response = send("POST", path, body);
+        requireOk(send("POST", path, body));
+    }
+
+    void put(String path, String body) throws IOException, InterruptedException {
+        requireOk(send("PUT", path, body));
+    }
+
+    private static void requireOk(HttpResponse<String> response) {
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 

@@ -14,39 +14,54 @@ const SINCE = {'15m': [15, 'last 15 minutes'], '1h': [60, 'last hour'], '1d': [1
 
 const since = word => (SINCE[word] ? new Date(Math.floor(Date.now() / 60_000 - SINCE[word][0]) * 60_000).toISOString() : '');
 
-function address(cursor) {
-  const {actor, kind, name, verb, ticket, outcome, time} = place().parameters;
-  return `meshkit/audit?${query({
-    actor, kind, name: kind && name, verb, changeTicket: ticket, outcome, since: since(time), descending: true, pageSize: PAGE, cursor,
-  })}`;
+function filter() {
+  const {actor, kind, name, verb, ticket, outcome} = place().parameters;
+  return `meshkit/audit?${query({actor, kind, name: kind && name, verb, changeTicket: ticket, outcome, descending: true, pageSize: PAGE})}`;
 }
 
-/** The newest; older ones are added below as they are asked for. */
-const newest = new Answer(() => address());
-/** All entries that are shown once older ones were asked for, including those that have left the newest page since. */
-let older = {of: '', entries: [], cursor: null};
+/**
+ * The listed entries, the cursor for older ones, and the revision up to which the list is complete. The time filter is
+ * only named in the key, because its start changes every minute.
+ */
+const list = new Answer(() => `${filter()} ${place().parameters.time}`, undefined, read);
 
-async function more(shown, cursor) {
-  const of = address();
-  const page = await get(address(cursor));
-  if (of === address()) {
-    older = {of, entries: [...shown, ...page.entries], cursor: page.nextCursor};
-    redraw();
+async function read() {
+  const shown = list.value;
+  const address = `${filter()}&${query({since: since(place().parameters.time)})}`;
+  // Reading the list again would drop its older pages, or repeat a long search.
+  if (shown && (shown.hasOlderPages || shown.entries.length < PAGE)) {
+    const newer = await get(`${shown.address}&fromRevision=${shown.revision + 1}`).catch(() => null);
+    if (newer && !newer.nextCursor) {
+      const entries = [...newer.entries.filter(entry => entry.revision > shown.revision), ...shown.entries];
+      return Object.assign(shown, {entries, revision: Math.max(shown.revision, newer.readInfo.revision)});
+    }
   }
+  return {address, ...await page(address, '')};
 }
 
-function entries() {
-  const first = newest.look();
-  if (!first) {
-    return {all: [], cursor: ''};
+/** Skips empty pages, which the registry returns when it has scanned much of the history without a match. */
+async function page(address, start) {
+  const {asked} = list;
+  let found = await get(`${address}&${query({cursor: start})}`);
+  const {revision} = found.readInfo;
+  while (found.entries.length === 0 && found.nextCursor && list.asked === asked) {
+    found = await get(`${address}&${query({cursor: found.nextCursor})}`);
   }
-  const known = new Set(first.entries.map(entry => entry.revision));
-  // Without an entry in common, there may be a gap between the two lists.
-  if (older.of !== newest.asked || !older.entries.some(entry => known.has(entry.revision))) {
-    return {all: first.entries, cursor: first.nextCursor};
+  return {entries: found.entries, cursor: found.nextCursor, revision};
+}
+
+async function addOlder(shown) {
+  const {asked} = list;
+  const start = shown.cursor;
+  try {
+    const {entries, cursor} = await page(shown.address, start);
+    if (list.asked === asked && shown.cursor === start) {
+      list.set(Object.assign(shown, {entries: [...shown.entries, ...entries], cursor, hasOlderPages: true}));
+    }
+  } catch (problem) {
+    list.problem = problem;
   }
-  older.entries = [...first.entries, ...older.entries.filter(entry => !known.has(entry.revision))];
-  return {all: older.entries, cursor: older.cursor};
+  redraw();
 }
 
 const what = entry => (entry.denied.length
@@ -88,11 +103,13 @@ const KINDS = ['peer', 'cluster', 'shard', 'config', 'service', 'leadership', 'r
 
 export default {
   title: 'Audit',
-  answers: [newest],
+  answers: [list],
 
   draw() {
     const {parameters} = place();
-    const {all, cursor} = entries();
+    const shown = list.look();
+    const startMs = Date.parse(since(parameters.time)) || 0;
+    const all = shown?.entries.filter(entry => Date.parse(entry.time) >= startMs) ?? [];
     const revision = Number(parameters.revision);
     const chosen = revision && (all.find(entry => entry.revision === revision) ?? single.look()?.entry);
     return html`
@@ -106,7 +123,7 @@ export default {
         ${choice('time', 'Any time', Object.entries(SINCE).map(([key, [, title]]) => [key, title]), parameters.time)}
         ${choice('outcome', 'Applied and refused', [['applied', 'Applied'], ['denied', 'Refused']], parameters.outcome)}
       </div>
-      ${newest.problem ? html`<p class="problem" role="alert">${newest.problem.message}</p>` : ''}
+      ${list.problem ? html`<p class="problem" role="alert">${list.problem.message}</p>` : ''}
       <div class="split">
         <div class="main">
           <table class="list audit">
@@ -118,8 +135,8 @@ export default {
                 <td class="wide long who" title=${entry.actor}>${who(entry.actor)}</td><td class="wide long">${entry.reason}</td>
               </tr>`)}</tbody>
           </table>
-          ${newest.value && all.length === 0 ? html`<p class="soft">Nothing matches.</p>` : ''}
-          ${cursor ? html`<p><button type="button" @click=${() => more(all, cursor)}>Older</button></p>` : ''}
+          ${all.length === 0 && !list.problem ? html`<p class="soft">${shown ? 'Nothing matches.' : 'Searching…'}</p>` : ''}
+          ${shown?.cursor ? html`<p><button type="button" @click=${() => addOlder(shown)}>Older</button></p>` : ''}
         </div>
         ${chosen ? detail(chosen) : ''}
       </div>`;

@@ -59,7 +59,6 @@ function update(draft, fields) {
 /** The part of a change that saving and rolling back have in common. */
 const put = (name, base) => ({
   verb: 'PutConfig',
-  on: base ? {name} : {},
   isMain: true,
   method: 'PUT',
   path: pathOf(name),
@@ -84,6 +83,7 @@ function save(draft, key) {
   const file = `${name}.${EXTENSIONS[format]}`;
   return {
     ...put(name, base),
+    on: key ? {name: key} : {},
     label: 'Save',
     title: `Save ${name}`,
     isDisabled: !name || (base && !isEdited(draft)) || (format === 'structured' && library?.validate(format, text) !== null),

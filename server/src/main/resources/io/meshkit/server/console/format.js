@@ -9,12 +9,15 @@ export const plural = (number, one, many = `${one}s`) => `${count(number)} ${num
 /** A share from 0 to 1. */
 export const percent = share => (share > 0 && share < 0.001 ? '< 0.1 %' : `${Number((share * 100).toFixed(1))} %`);
 
+/** Commas separate words too, as they do in a label selector. */
+export const wordsOf = typed => typed.split(/[\s,]+/).filter(Boolean);
+
 /**
  * A test of records for what was typed into a filter. Every word must match: key=value matches a label, and any other
  * word matches part of a text or of a label's value.
  */
 export function matcherOf(typed, textsOf, labelsOf = record => record.meta?.labels ?? {}) {
-  const words = typed.toLowerCase().split(/\s+/).filter(Boolean).map(word => (word.includes('=')
+  const words = wordsOf(typed.toLowerCase()).map(word => (word.includes('=')
     ? record => Object.entries(labelsOf(record)).some(pair => pair.join('=').toLowerCase() === word)
     : record => [...textsOf(record), ...Object.values(labelsOf(record))].some(text => text.toLowerCase().includes(word))));
   return record => words.every(matches => matches(record));
@@ -73,6 +76,13 @@ export const shell = args => args
 const HEADER = /^meta\.(version|modRevision|createRevision|updatedAt|updatedBy|changeTicket|versionVector)/;
 
 function flatten(value, path, into) {
+  // In a structured document, the types of values and empty values matter.
+  if (path === 'document' && value) {
+    return into.set(path, `${JSON.stringify(value, null, 2)}\n`);
+  }
+  if (value === '' && /(^|\.)(labels|annotations)\./.test(path)) {
+    return into.set(path, '""');
+  }
   if (value !== null && typeof value === 'object' && Object.keys(value).length > 0) {
     const isList = Array.isArray(value) && value.every(each => typeof each !== 'object');
     if (!isList) {

@@ -2,7 +2,7 @@
 
 import {html} from './lit-html.js';
 import {get, query} from './api.js';
-import {count, matcherOf} from './format.js';
+import {count, matcherOf, wordsOf} from './format.js';
 import {matcher} from './mesh.js';
 import {link, redraw} from './shell.js';
 import {conditionOf} from './signs.js';
@@ -35,32 +35,60 @@ addEventListener('keydown', event => {
   }
 });
 
+/** Returns the first records of a list, and the one with exactly that name if they do not include it. */
+async function firstOf(collection, filter, listField, recordField) {
+  const {[listField]: records, nextCursor} = await get(`meshkit/${collection}?${query({...filter, pageSize: PER_KIND_MAX})}`);
+  const hasMore = Boolean(nextCursor);
+  const {search: name, labelSelector} = filter;
+  if (hasMore && recordField && name && !labelSelector && !records.some(each => (each.name ?? each.scope) === name)) {
+    const exact = await get(`meshkit/${collection}/${encodeURIComponent(name)}`).catch(() => null);
+    return {records: exact ? [exact[recordField], ...records] : records, hasMore};
+  }
+  return {records, hasMore};
+}
+
 /** Asks the registry for the kinds of records that the page does not hold. */
 async function ask(asked, text) {
-  const isLabel = text.includes('=');
-  const filter = query({[isLabel ? 'labelSelector' : 'search']: text, pageSize: PER_KIND_MAX});
-  const services = async () => (isLabel
-    ? (await get(`meshkit/services?${filter}`)).services
-    : (await (asked.services ??= get('meshkit/service-status'))).services.filter(matcherOf(text, each => [each.name])).slice(0, PER_KIND_MAX));
+  const labelSelector = wordsOf(text).filter(word => word.includes('=')).join();
+  const names = wordsOf(text).filter(word => !word.includes('='));
+  // The registry searches for one word, so the others are checked here.
+  const filter = {labelSelector, search: names[0]};
+  const matchesNames = matcherOf(names.join(), each => [each.name]);
+  const resultsOf = async (found, resultOf) => {
+    const {records, hasMore} = await found;
+    const matches = records.map(resultOf).filter(matchesNames).sort(exactFirst(text));
+    return {matches: matches.slice(0, PER_KIND_MAX), hasMore: hasMore || matches.length > PER_KIND_MAX};
+  };
+  const services = labelSelector
+    ? firstOf('services', {labelSelector}, 'services')
+    : (asked.services ??= get('meshkit/service-status')).then(found => ({records: found.services}));
   const results = await Promise.allSettled([
-    services().then(found => found.map(({name}) => ({kind: 'Service', name, href: link('services', {name})}))),
-    get(`meshkit/config?${filter}`).then(found => found.configs.map(({name}) => ({kind: 'Config', name, href: link('config', {name})}))),
-    get(`meshkit/leaders?${filter}`).then(found => found.leaderships.map(({scope, leaderId}) => (
-      {kind: 'Lock', name: scope, note: leaderId ? `held by ${leaderId}` : 'not held', href: link('workers', {lock: scope})}))),
-    get(`meshkit/shards?${filter}`).then(found => found.shards.map(({namespace, shardId}) => (
-      {kind: 'Shard', name: `${namespace}/${shardId}`, href: link('shards', {namespace, q: shardId})}))),
+    resultsOf(services, ({name}) => ({kind: 'Service', name, href: link('services', {name})})),
+    resultsOf(firstOf('config', filter, 'configs', 'config'), ({name}) => ({kind: 'Config', name, href: link('config', {name})})),
+    resultsOf(firstOf('leaders', filter, 'leaderships', 'leadership'), ({scope, leaderId}) => (
+      {kind: 'Lock', name: scope, note: leaderId ? `held by ${leaderId}` : 'not held', href: link('workers', {lock: scope})})),
+    resultsOf(firstOf('shards', {labelSelector, search: names[0]?.split('/').at(-1)}, 'shards'), ({namespace, shardId}) => (
+      {kind: 'Shard', name: `${namespace}/${shardId}`, href: link('shards', {namespace, q: shardId})})),
   ]);
   if (asked.text.trim() === text) {
-    // A half-typed selector and a kind that the user may not read are no failures.
-    const problem = results.find(each => each.reason && ![400, 403].includes(each.reason.status))?.reason;
-    const isRestricted = results.some(each => each.reason?.status === 403);
-    Object.assign(asked, {remote: results.flatMap(each => each.value ?? []), isPending: false, problem, isRestricted});
+    Object.assign(asked, {
+      remote: results.flatMap(each => each.value?.matches ?? []),
+      hasMore: results.some(each => each.value?.hasMore),
+      problem: results.find(each => each.reason && each.reason.status !== 403)?.reason,
+      isRestricted: results.some(each => each.reason?.status === 403),
+      isPending: false,
+    });
     redraw();
   }
 }
 
+function exactFirst(text) {
+  const rank = each => (each.isExact || each.name === text ? 0 : 1);
+  return (a, b) => rank(a) - rank(b);
+}
+
 function typed(text) {
-  Object.assign(search, {text, remote: [], isPending: text.trim() !== '', problem: null});
+  Object.assign(search, {text, remote: [], hasMore: false, isPending: text.trim() !== '', problem: null});
   clearTimeout(timer);
   if (search.isPending) {
     timer = setTimeout(ask, DELAY_MS, search, text.trim());
@@ -82,12 +110,11 @@ function results(live) {
       note: [peer.role, conditionOf(peer), ...peer.endpoints.map(each => each.address)].filter(Boolean).join(' · '),
     })),
     ...(peers.length > PER_KIND_MAX ? [{kind: 'Peers', name: `All ${count(peers.length)} matches`, href: link('mesh', {q: text})}] : []),
-    ...live.list('cluster').filter(matcherOf(text, each => [each.id])).slice(0, PER_KIND_MAX)
+    ...live.list('cluster').filter(matcherOf(text, each => [each.id]))
         .map(({id, state}) => ({kind: 'Cluster', name: id, note: state, href: link('mesh', {q: id})})),
     ...search.remote,
   ];
-  const rank = each => (each.isExact || each.name === text ? 0 : 1);
-  return found.sort((a, b) => rank(a) - rank(b));
+  return found.sort(exactFirst(text));
 }
 
 function navigate(event, live) {
@@ -121,7 +148,8 @@ export function searchDialog(live) {
       <ul class="plain results">${found.map(each => html`
         <li><a href=${each.href} @click=${close}><span class="soft">${each.kind}</span><span>${each.name} <span class="soft">${each.note}</span></span></a></li>`)}</ul>
       <p class="soft" role="status">${search.problem ? `The results may be incomplete: ${search.problem.message}`
-        : search.isPending ? 'Searching…' : found.length ? 'Use the arrow keys to choose, and Enter to open.'
+        : search.isPending ? 'Searching…' : search.hasMore ? 'More records may match. Type more of the name to find them.'
+        : found.length ? 'Use the arrow keys to choose, and Enter to open.'
         : search.text.trim() ? nothing : 'Finds peers, services, config documents, locks, shards and clusters.'}</p>
     </dialog>`;
 }
