@@ -17,6 +17,7 @@ import io.meshkit.v1.ListWorkersResponse;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.Worker;
@@ -259,6 +260,23 @@ class DrainCommandTest {
         assertThat(result.err())
                 .contains("1 peer: w-4", "w-4 is not back yet", "To wait again, repeat the command with --run 1,");
         assertThat(fleet.state("w-4")).isEqualTo("DRAINED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a,ALIVE,2,w-1 stopped or lost its lease",
+        "a,LEFT,1,w-1 stopped or lost its lease",
+        "b,SUSPECT,1,w-4 has stopped renewing its lease"
+    })
+    void fleet_whosePeerCrashesOnceItServes_stops(String zone, String status, long leaseId, String error) {
+        fleet.onResume(peer -> peer.setStatus(PeerStatus.valueOf("PEER_STATUS_" + status))
+                .setLease(peer.getLease().toBuilder().setId(leaseId)));
+
+        Cli.Result result = drain("-l", "zone=" + zone, "--exec", "true", "--yes", "--timeout", "8s");
+
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(6);
+        assertThat(result.err()).contains(error, "--run 1");
+        assertThat(registry.requests("DrainPeer")).hasSize(1);
     }
 
     @Test

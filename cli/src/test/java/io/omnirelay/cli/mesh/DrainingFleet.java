@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Peers of a fake registry that hand over a shard whenever somebody looks. */
 final class DrainingFleet {
@@ -51,6 +52,7 @@ final class DrainingFleet {
     private boolean isRenewing = true;
     private long remainingMs = 5_000;
     private Predicate<String> isReplaced = id -> false;
+    private UnaryOperator<Peer.Builder> onResume = UnaryOperator.identity();
 
     DrainingFleet(FakeRegistry registry) {
         registry.on("ListPeers", q -> list((ListPeersRequest) q));
@@ -104,6 +106,11 @@ final class DrainingFleet {
     /** Stops the keep-alives, but leaves the peers ALIVE. */
     synchronized void kill() {
         isRenewing = false;
+    }
+
+    /** Changes each peer's record when it is returned to service. */
+    synchronized void onResume(UnaryOperator<Peer.Builder> change) {
+        onResume = change;
     }
 
     /** Deletes each peer once it meets the condition, and registers one with a new id. */
@@ -181,7 +188,7 @@ final class DrainingFleet {
     private synchronized PeerMutationResponse resume(String id) {
         return change(
                 "ResumePeer",
-                peers.get(id).toBuilder()
+                onResume.apply(peers.get(id).toBuilder())
                         .setAdminState(PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
                         .build(),
                 false);

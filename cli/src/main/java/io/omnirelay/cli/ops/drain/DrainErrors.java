@@ -55,6 +55,14 @@ final class DrainErrors {
                         + " Once a peer works again, run: omnirelay mesh peers resume ID");
     }
 
+    static RegistryException stoppedAfterRestart(String peer) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "peer " + peer + " stopped or lost its lease soon after it was returned to service",
+                "No more peers were restarted. Check its log before you continue, because it may have crashed."
+                        + " `omnirelay mesh peers list` shows any peers that are still drained.");
+    }
+
     static RegistryException resumedDuringDrain(Peer peer) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,

@@ -67,6 +67,7 @@ public final class FleetDrain {
     private final Poller poller;
     private final OptionalChecks checks;
     private final PeerDrain peerDrain;
+    private final RestartedPeers restartedPeers;
     private final @Nullable OperatorScript script;
 
     /** For each restarted peer, the id under which it came back. A worker's default id changes with each start. */
@@ -88,6 +89,7 @@ public final class FleetDrain {
         this.poller = new Poller(streams, timeout);
         this.checks = new OptionalChecks(poller);
         this.peerDrain = new PeerDrain(session, poller);
+        this.restartedPeers = new RestartedPeers(poller, this::find);
         this.script = plan.exec() == null ? null : new OperatorScript(plan.exec(), streams);
         setStartRevision(plan.startRevision());
     }
@@ -228,12 +230,16 @@ public final class FleetDrain {
         for (int from = 0; from < peers.size() && !poller.isStopped(); from += plan.batch()) {
             List<String> batch = peers.subList(from, Math.min(peers.size(), from + plan.batch()));
             List<String> notRestarted = peers.subList(from, peers.size());
-            if (!servedShards.await(notRestarted)) {
+            if (!servedShards.await(notRestarted) || !awaitRestartedPeers()) {
                 return;
             }
             servedShards.reportUntested(successorIds.values());
             batch.forEach(this::beginDrain);
-            if (peerDrain.await(batch) && servedShards.await(notRestarted)) {
+            // A restarted worker may have received its first shards only from this batch.
+            if (peerDrain.await(batch)
+                    && servedShards.await(notRestarted)
+                    && (!servedShards.hasWorkers() || awaitRestartedPeers())) {
+                restartedPeers.clear();
                 printStatus("drained: " + String.join(", ", batch));
                 List<Peer> drainedPeers = batch.stream().map(peerDrain::get).toList();
                 idsBeforeMaintenance =
@@ -241,9 +247,13 @@ public final class FleetDrain {
                 resumePeers(drainedPeers, runMaintenance(batch));
             }
         }
-        if (servedShards.await(List.of())) {
+        if (servedShards.await(List.of()) && awaitRestartedPeers()) {
             servedShards.reportUntested(successorIds.values());
         }
+    }
+
+    private boolean awaitRestartedPeers() {
+        return restartedPeers.awaitRenewals(new LeaseRenewals(session, checks));
     }
 
     /** Runs {@code --exec} or prompts the operator. Returns the failure reason for each peer that must stay drained. */
@@ -304,6 +314,7 @@ public final class FleetDrain {
                     possibleSuccessors(peer).filter(renewals::isRenewing).findFirst();
             if (successor.isPresent()) {
                 successorIds.put(peer.getId(), successor.get().getId());
+                restartedPeers.add(successor.get());
                 return Optional.empty();
             }
         }

@@ -52,6 +52,10 @@ final class ServedShards {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    boolean hasWorkers() {
+        return !namespaces.isEmpty();
+    }
+
     /**
      * Waits until the shards are served by their owners, and returns false if the wait was stopped.
      *
