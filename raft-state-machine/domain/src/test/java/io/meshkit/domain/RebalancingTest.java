@@ -35,6 +35,7 @@ import io.meshkit.v1.RollbackRebalancePlanRequest;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.SimulatedLoad;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -222,6 +223,28 @@ class RebalancingTest {
         fleet.processes.get("b").stuck = false;
         fleet.settle();
         assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_STEADY);
+    }
+
+    @Test
+    void planThatIsWaitingDoesNotHideAnOverdueHandover() {
+        policy(RebalancePolicy.newBuilder()
+                .setMode(RebalanceMode.REBALANCE_MODE_APPROVAL)
+                .setMovesPerHourMax(1));
+        fleet.shards(16).start("a", "b").settleFor(5_000);
+        approve(plan(fleet.all().stream()
+                .filter(shard -> shard.getOwnerNodeId().equals("a"))
+                .map(shard -> move(shard.getShardId(), "b"))
+                .limit(2)
+                .toArray(RebalanceMove.Builder[]::new)));
+        fleet.settle();
+        assertThat(state()).isEqualTo(RebalanceState.REBALANCE_STATE_EXECUTING);
+
+        fleet.processes.get("b").stuck = true;
+        registry.mutate(Make.drain("b").toBuilder().setHandOver(true).build());
+        fleet.settleFor(2 * WHILE);
+
+        assertThat(onlyPlan().getState()).isEqualTo(RebalancePlanState.REBALANCE_PLAN_STATE_EXECUTING);
+        assertThat(fleet.status.getDetail()).startsWith("worker b has not handed over shard");
     }
 
     @Test
@@ -424,10 +447,10 @@ class RebalancingTest {
         assertThat(fleet.owned().get("a")).isBetween(32, 37);
     }
 
-    private String plan(RebalanceMove.Builder move) {
+    private String plan(RebalanceMove.Builder... moves) {
         Registry.Answer made = registry.mutate(CreateRebalancePlanRequest.newBuilder()
                 .setNamespace(ShardFleet.NS)
-                .addMoves(move)
+                .addAllMoves(Stream.of(moves).map(RebalanceMove.Builder::build).toList())
                 .build());
         assertThat(made.error()).isNull();
         return made.<RebalancePlan>record("rebalance_plan").getId();

@@ -97,16 +97,28 @@ public final class RebalanceStatuses {
         status.setImbalancePercent(Math.round(balancer.distribution().imbalance() * 1000) / 10.0)
                 .addAllLoads(snapshot.loads(balancer.distribution()));
         summarize(status, snapshot, balancer, latestPlan, evictedShardCount, nowMs);
-        reportOverdueHandover(status, snapshot, nowMs);
-        reportUnserved(status, snapshot.unservedByOwner());
+        List<String> movingByPlan = shardsInProgress(openPlan);
+        reportOverdueHandover(status, snapshot, movingByPlan, nowMs);
+        reportUnserved(status, snapshot.unservedByOwner(), movingByPlan);
         return status.build();
     }
 
+    /** Returns the shards that the plan is moving now. A plan that has reached the hourly limit has none. */
+    private static List<String> shardsInProgress(@Nullable RebalancePlan plan) {
+        return plan == null
+                ? List.of()
+                : plan.getMovesList().stream()
+                        .filter(move -> move.getState() == RebalanceMove.State.MOVING)
+                        .map(RebalanceMove::getShardId)
+                        .toList();
+    }
+
     /** A plan reverts its own late moves, but nothing else ends a handover that hangs. */
-    private static void reportOverdueHandover(RebalanceStatus.Builder status, NamespaceSnapshot snapshot, long nowMs) {
+    private static void reportOverdueHandover(
+            RebalanceStatus.Builder status, NamespaceSnapshot snapshot, List<String> movingByPlan, long nowMs) {
         long timeoutMs = snapshot.policy().moveTimeoutMs();
         snapshot.overdueHandover(nowMs)
-                .filter(_ -> status.getState() != RebalanceState.REBALANCE_STATE_EXECUTING)
+                .filter(shard -> !movingByPlan.contains(shard.id()))
                 .ifPresent(shard -> setSummary(
                         status,
                         RebalanceState.REBALANCE_STATE_FAILED,
@@ -116,14 +128,14 @@ public final class RebalanceStatuses {
     }
 
     /** Each handover leaves a shard unserved for a moment, so this is a failure only while no shards are moving. */
-    private static void reportUnserved(RebalanceStatus.Builder status, NavigableMap<String, Integer> unservedByOwner) {
+    private static void reportUnserved(
+            RebalanceStatus.Builder status, NavigableMap<String, Integer> unservedByOwner, List<String> movingByPlan) {
         if (unservedByOwner.isEmpty()) {
             return;
         }
         int count =
                 unservedByOwner.values().stream().mapToInt(Integer::intValue).sum();
-        boolean isMoving =
-                status.getState() == RebalanceState.REBALANCE_STATE_EXECUTING || status.getMovingShards() > 0;
+        boolean isMoving = !movingByPlan.isEmpty() || status.getMovingShards() > 0;
         setSummary(
                 status,
                 isMoving ? status.getState() : RebalanceState.REBALANCE_STATE_FAILED,
