@@ -79,7 +79,7 @@ public final class MemberPoll implements AutoCloseable {
             refreshRemoved(members, firstResponder(statuses), timeout);
         }
         statuses.removeIf(nodeStatus -> removedNodeIds.contains(nodeStatus.node()));
-        return new QuorumView(List.copyOf(statuses), removedNodeIds);
+        return new QuorumView(statuses, removedNodeIds).withMemberStates();
     }
 
     /** Polls with the user's timeout if there is one, and otherwise as {@link #confirmSilence} does. */

@@ -31,6 +31,8 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
     /** The view before any node has been polled. */
     public static final QuorumView EMPTY = new QuorumView(List.of(), Set.of());
 
+    private static final long UNKNOWN_MATCH_INDEX = -1;
+
     /**
      * One node's status, or the error of the call.
      *
@@ -132,6 +134,28 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
         return !leader.isEmpty()
                 && agreeingCount > countedVoters.size() / 2
                 && countedVoters.stream().anyMatch(NodeStatus::ready);
+    }
+
+    /**
+     * Returns a copy in which each node's member list says who leads and who responded to this poll. A status response
+     * leaves these fields unset, which would be printed as false.
+     */
+    QuorumView withMemberStates() {
+        return new QuorumView(nodes.stream().map(this::withMemberStates).toList(), removed);
+    }
+
+    private NodeStatus withMemberStates(NodeStatus nodeStatus) {
+        if (nodeStatus.status() == null) {
+            return nodeStatus;
+        }
+        GetQuorumStatusResponse.Builder status = nodeStatus.status().toBuilder();
+        for (QuorumMember.Builder member : status.getMembersBuilderList()) {
+            member.setLeader(member.getNode().equals(status.getLeader()))
+                    .setReachable(find(member.getNode()).map(NodeStatus::status).isPresent())
+                    .setMatchIndex(UNKNOWN_MATCH_INDEX);
+        }
+        return NodeStatus.polled(
+                nodeStatus.node(), nodeStatus.isConfigured(), status.build(), null, nodeStatus.clock());
     }
 
     /** Whether any member reports that the node's data is corrupted. */

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.ops.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -53,6 +54,19 @@ class QuorumViewTest {
                         .members())
                 .extracting(QuorumMember::getNode)
                 .containsExactly("b");
+    }
+
+    @Test
+    void withMemberStates_marksTheLeaderAndTheMembersThatResponded() {
+        String[] members = {"node-1", "node-2", "node-3"};
+        QuorumView view = view(
+                ready("node-1", "node-2", 4, 20, members),
+                ready("node-2", "node-2", 4, 20, members),
+                silent("node-3", true));
+
+        assertThat(view.withMemberStates().members())
+                .extracting(QuorumMember::getLeader, QuorumMember::getReachable)
+                .containsExactly(tuple(false, true), tuple(true, true), tuple(false, false));
     }
 
     @Test
