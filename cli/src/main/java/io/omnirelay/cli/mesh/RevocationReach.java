@@ -53,7 +53,8 @@ public final class RevocationReach {
         List<String> missed = missedRegions(target);
         if (!missed.isEmpty()) {
             print(
-                    "this revocation may not reach " + String.join(", ", missed) + ". Repeat it there",
+                    "this revocation may not reach " + String.join(", ", missed) + ". Repeat it there; a region that"
+                            + " never had the credential answers NOT_FOUND",
                     command + " " + ShellWord.quote(argument));
         }
     }
@@ -63,9 +64,29 @@ public final class RevocationReach {
         if (regions.getRegionsCount() > 1) {
             print(
                     "without sharing, revocations are not copied between " + String.join(", ", names())
-                            + ". Repeat those of the last seconds, or from while a region was unreachable, in the"
-                            + " region that issued the credential. For a token",
+                            + ". Repeat those of the last seconds, or from while a region was unreachable, in each"
+                            + " region. For a token",
                     "access tokens revoke ID");
+        }
+    }
+
+    /** Warns that a region which is removed or detached keeps its copies of shared credentials. */
+    public void warnOfSeparation(String region) {
+        if (regions.getRegionsCount() > 1 && mayHaveShared()) {
+            print(
+                    region + " and the other regions will keep accepting the credentials that they have shared, but"
+                            + " will no longer exchange revocations. Revoke those credentials on both sides. For a token",
+                    "access tokens revoke ID");
+        }
+    }
+
+    private boolean mayHaveShared() {
+        try {
+            GetReplicationStatusResponse status = Regions.status(session);
+            return status.getOwn().getReplication().getCredentialsShared()
+                    || !stillSharing(status).isEmpty();
+        } catch (RegistryException e) {
+            return true;
         }
     }
 

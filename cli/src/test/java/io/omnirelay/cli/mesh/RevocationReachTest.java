@@ -174,6 +174,20 @@ class RevocationReachTest {
         assertThat(revokedTokens()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"remove us,true", "leave,true", "leave,false"})
+    void separation_warnsIfCredentialsAreShared(String command, boolean shared) {
+        var status = GetReplicationStatusResponse.newBuilder();
+        status.getOwnBuilder().getReplicationBuilder().setCredentialsShared(shared);
+        registry.on("GetReplicationStatus", q -> status.build());
+
+        String warnings = run("replication " + command).err().replaceAll("\\s+", " ");
+
+        assertThat(warnings.contains("Revoke those credentials on both sides"))
+                .as(warnings)
+                .isEqualTo(shared);
+    }
+
     @Test
     void unshare_warnsOfPendingRevocations() {
         assertThat(run("replication share-credentials --off").err()).contains("eu, us", "tokens revoke ID");

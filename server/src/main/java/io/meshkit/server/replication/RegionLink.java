@@ -7,6 +7,7 @@ import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.Reply;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ExchangeRegionStateRequest;
 import io.meshkit.v1.ExchangeRegionStateResponse;
 import io.meshkit.v1.Region;
@@ -278,11 +279,12 @@ final class RegionLink implements AutoCloseable {
         }
     }
 
-    /** Formats the failure and its hint as one line. */
+    /** Formats the failure and its hint as one line, but omits advice on a change, which the reader has not made. */
     static String describe(Throwable failure) {
         if (failure instanceof RegistryException registryException) {
-            String hint = registryException.detail().getHint();
-            return registryException.detail().getMessage() + (hint.isEmpty() ? "" : " (" + hint + ")");
+            ErrorDetail detail = registryException.detail();
+            boolean hasHint = !detail.getHint().isEmpty() && detail.getApplied() != ErrorDetail.Applied.APPLIED_UNKNOWN;
+            return detail.getMessage() + (hasHint ? " (" + detail.getHint() + ")" : "");
         }
         return failure.toString();
     }

@@ -142,6 +142,9 @@ public final class ReplicationCommand {
     @Command(aliases = "delete", description = "Stops replicating to a region. It stays read-only until it leaves.")
     int remove(
             @Parameters(paramLabel = "REGION", description = REGION_HELP) String region, @Mixin MutationFlags flags) {
+        try (Session home = mesh.sessionOfOneRegion()) {
+            new RevocationReach(home, mesh.streams()).warnOfSeparation(region);
+        }
         flags.confirm("remove", region, mesh.streams());
         return mutateAtPrimary(
                 ReplicationServiceGrpc.getRemoveRegionMethod(),
@@ -160,6 +163,7 @@ public final class ReplicationCommand {
             Session home = sessions.home();
             String region = Regions.list(home, home.settings().deadline()).getRegion();
             if (!region.isEmpty()) {
+                new RevocationReach(home, mesh.streams()).warnOfSeparation(region);
                 flags.confirm("detach", region, mesh.streams());
             }
             return printResponse(
