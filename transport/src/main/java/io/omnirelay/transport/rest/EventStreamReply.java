@@ -61,7 +61,8 @@ final class EventStreamReply implements RestReply {
 
     private boolean isReconnectingEventSource() {
         HttpHeaders headers = restExchange.exchange().head().headers();
-        return headers.contains("last-event-id") && MediaTypes.EVENT_STREAM.equals(headers.get(HttpHeaderNames.ACCEPT));
+        return headers.contains(ServerSentEvent.LAST_EVENT_ID)
+                && MediaTypes.EVENT_STREAM.equals(headers.get(HttpHeaderNames.ACCEPT));
     }
 
     private void start(@Nullable Metadata headers, @Nullable Metadata trailers) {

@@ -47,7 +47,7 @@ record HeaderBindings(List<HeaderField> fields) {
                 continue;
             }
             String value = String.join(", ", values).trim();
-            boolean overrides = binding.header().equals("last-event-id") && !value.isEmpty();
+            boolean overrides = binding.header().equals(ServerSentEvent.LAST_EVENT_ID) && !value.isEmpty();
             if (overrides || !binding.path().isSet(request)) {
                 try {
                     binding.path().set(request, decodeHeader(binding.header(), value));

@@ -25,6 +25,9 @@ final class ServerSentEvent {
     /** The first lines of a stream, which set the client's reconnection delay to 2 s. */
     static final byte[] RETRY = utf8("retry: 2000\n\n");
 
+    /** The request header in which a reconnecting client sends the id of the last event that it received. */
+    static final String LAST_EVENT_ID = "last-event-id";
+
     private static final byte[] END = utf8("\n\n");
 
     private ServerSentEvent() {}

@@ -95,7 +95,8 @@ public final class CredentialCopies {
         page.getRevokedTokensList().stream()
                 .filter(entry -> entry.getExpiresAtMs() > nowMs && !RevokedTokens.contains(view, entry.getId()))
                 .forEach(newEntries::addRevokedTokens);
-        boolean supportsRenewal = FeatureLevel.of(StateRows.read(view)) >= FeatureLevel.RENEWABLE_TOKENS;
+        int featureLevel = FeatureLevel.of(StateRows.read(view));
+        boolean supportsRenewal = featureLevel >= FeatureLevel.RENEWABLE_TOKENS;
         page.getTokensList().stream()
                 .map(entry -> supportsRenewal
                         ? entry
@@ -112,7 +113,7 @@ public final class CredentialCopies {
         SharedCredentials stored = authorities(view);
         newEntries.addAllAuthorities(
                 newAuthorities(view, page.getAuthoritiesList(), stored.getAuthoritiesList(), Authority::getQuorumId));
-        if (FeatureLevel.of(StateRows.read(view)) >= FeatureLevel.SHARED_RETIREMENTS) {
+        if (featureLevel >= FeatureLevel.SHARED_RETIREMENTS) {
             newEntries.addAllRetiredAuthorities(newAuthorities(
                     view,
                     page.getRetiredAuthoritiesList(),
