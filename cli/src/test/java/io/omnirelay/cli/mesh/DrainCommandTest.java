@@ -124,6 +124,8 @@ class DrainCommandTest {
     @Test
     void fleet_withLongLeases_doesNotWaitForRenewals() {
         fleet.setTtlHours(1);
+        // The new process may register only after the drain has moved on.
+        fleet.onResume(peer -> peer.setLease(peer.getLease().toBuilder().setId(2)));
         Cli.Result result = drain("-l", "zone=a", "--exec", "true", "--yes");
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.err()).containsOnlyOnce("TTL above 120 s");
@@ -277,6 +279,11 @@ class DrainCommandTest {
         assertThat(result.exitCode()).as(result.err()).isEqualTo(6);
         assertThat(result.err()).contains(error, "--run 1");
         assertThat(registry.requests("DrainPeer")).hasSize(1);
+        if (status.equals("SUSPECT")) {
+            assertThat(drain("-l", "zone=" + zone, "--exec", "true", "--yes", "--timeout", "3s", "--run", "1")
+                            .err())
+                    .contains(error);
+        }
     }
 
     @Test

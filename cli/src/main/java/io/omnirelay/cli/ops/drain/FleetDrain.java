@@ -187,6 +187,9 @@ public final class FleetDrain {
             boolean isNew = startRevision > 0 && peer.getMeta().getCreateRevision() > startRevision;
             if (!isNew && !resumedIds.contains(peer.getId())) {
                 (isInService || drainedIds.contains(peer.getId()) ? idsToDrain : skippedIds).add(peer.getId());
+            } else if (peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT) {
+                // The earlier run may have ended while it was waiting for this peer.
+                restartedPeers.add(peer);
             }
         }
         if (!skippedIds.isEmpty()) {
@@ -314,7 +317,10 @@ public final class FleetDrain {
                     possibleSuccessors(peer).filter(renewals::isRenewing).findFirst();
             if (successor.isPresent()) {
                 successorIds.put(peer.getId(), successor.get().getId());
-                restartedPeers.add(successor.get());
+                // Without observed renewals, the lease may still be that of the former process.
+                if (renewals.hasSeenRenewals(successor.get())) {
+                    restartedPeers.add(successor.get());
+                }
                 return Optional.empty();
             }
         }

@@ -51,6 +51,12 @@ final class LeaseRenewals {
                 .orElse(true);
     }
 
+    /** Returns true if {@link #isRenewing} has observed the peer's renewals, rather than assumed them. */
+    boolean hasSeenRenewals(Peer peer) {
+        Observation last = byLeaseId.get(peer.getLease().getId());
+        return last != null && last.renewals() >= RENEWALS_MIN;
+    }
+
     private boolean hasRenewed(long id) {
         LeaseStatus lease = session.call(
                         LeaseServiceGrpc.getListLeasesMethod(),
