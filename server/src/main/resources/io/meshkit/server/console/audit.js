@@ -57,6 +57,8 @@ async function addOlder(shown) {
     const {entries, cursor} = await page(shown.address, start);
     if (list.asked === asked && shown.cursor === start) {
       list.set(Object.assign(shown, {entries: [...shown.entries, ...entries], cursor, hasOlderPages: true}));
+      // That may have replaced a newer list.
+      list.moved();
     }
   } catch (problem) {
     list.problem = problem;

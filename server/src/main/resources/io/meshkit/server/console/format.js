@@ -10,7 +10,7 @@ export const plural = (number, one, many = `${one}s`) => `${count(number)} ${num
 export const percent = share => (share > 0 && share < 0.001 ? '< 0.1 %' : `${Number((share * 100).toFixed(1))} %`);
 
 /** Commas separate words too, as they do in a label selector. */
-export const wordsOf = typed => typed.split(/[\s,]+/).filter(Boolean);
+export const wordsOf = typed => typed.replace(/\s*=\s*/g, '=').split(/[\s,]+/).filter(Boolean);
 
 /**
  * A test of records for what was typed into a filter. Every word must match: key=value matches a label, and any other

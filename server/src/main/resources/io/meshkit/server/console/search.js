@@ -49,8 +49,10 @@ async function firstOf(collection, filter, listField, recordField) {
 
 /** Asks the registry for the kinds of records that the page does not hold. */
 async function ask(asked, text) {
-  const labelSelector = wordsOf(text).filter(word => word.includes('=')).join();
-  const names = wordsOf(text).filter(word => !word.includes('='));
+  const isLabel = word => /^!|=/.test(word);
+  const labelSelector = wordsOf(text).filter(isLabel).join();
+  const names = wordsOf(text).filter(word => !isLabel(word));
+  const [, namespace, shardId] = /^(\w[\w.-]*)\/([^/]*)$/.exec(names[0] ?? '') ?? [];
   // The registry searches for one word, so the others are checked here.
   const filter = {labelSelector, search: names[0]};
   const matchesNames = matcherOf(names.join(), each => [each.name]);
@@ -67,8 +69,8 @@ async function ask(asked, text) {
     resultsOf(firstOf('config', filter, 'configs', 'config'), ({name}) => ({kind: 'Config', name, href: link('config', {name})})),
     resultsOf(firstOf('leaders', filter, 'leaderships', 'leadership'), ({scope, leaderId}) => (
       {kind: 'Lock', name: scope, note: leaderId ? `held by ${leaderId}` : 'not held', href: link('workers', {lock: scope})})),
-    resultsOf(firstOf('shards', {labelSelector, search: names[0]?.split('/').at(-1)}, 'shards'), ({namespace, shardId}) => (
-      {kind: 'Shard', name: `${namespace}/${shardId}`, href: link('shards', {namespace, q: shardId})})),
+    resultsOf(firstOf('shards', namespace ? {labelSelector, namespace, search: shardId} : filter, 'shards'), each => (
+      {kind: 'Shard', name: `${each.namespace}/${each.shardId}`, href: link('shards', {namespace: each.namespace, q: each.shardId})})),
   ]);
   if (asked.text.trim() === text) {
     Object.assign(asked, {
