@@ -52,9 +52,9 @@ public final class RevocationReach {
     public void warn(Target target, String command, String argument) {
         List<String> missed = missedRegions(target);
         if (!missed.isEmpty()) {
+            String note = target == Target.ONE_CREDENTIAL ? "; a region that never had it answers NOT_FOUND" : "";
             print(
-                    "this revocation may not reach " + String.join(", ", missed) + ". Repeat it there; a region that"
-                            + " never had the credential answers NOT_FOUND",
+                    "this revocation may not reach " + String.join(", ", missed) + ". Repeat it there" + note,
                     command + " " + ShellWord.quote(argument));
         }
     }
@@ -74,7 +74,7 @@ public final class RevocationReach {
     public void warnOfSeparation(String region) {
         if (regions.getRegionsCount() > 1 && mayHaveShared()) {
             print(
-                    region + " and the other regions will keep accepting the credentials that they have shared, but"
+                    region + " and the other regions will keep accepting any credentials that they have shared, but"
                             + " will no longer exchange revocations. Revoke those credentials on both sides. For a token",
                     "access tokens revoke ID");
         }

@@ -142,17 +142,20 @@ public final class ReplicationCommand {
     @Command(aliases = "delete", description = "Stops replicating to a region. It stays read-only until it leaves.")
     int remove(
             @Parameters(paramLabel = "REGION", description = REGION_HELP) String region, @Mixin MutationFlags flags) {
-        try (Session home = mesh.sessionOfOneRegion()) {
-            new RevocationReach(home, mesh.streams()).warnOfSeparation(region);
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            Session primary = sessions.primary();
+            new RevocationReach(primary, mesh.streams()).warnOfSeparation(region);
+            flags.confirm("remove", region, mesh.streams());
+            return printResponse(
+                    mesh,
+                    primary.call(
+                            ReplicationServiceGrpc.getRemoveRegionMethod(),
+                            RemoveRegionRequest.newBuilder().setRegion(region).build(),
+                            flags.options()),
+                    region
+                            + " no longer receives changes. To use it as a standalone quorum:\nomnirelay mesh replication"
+                            + " leave --context FILE");
         }
-        flags.confirm("remove", region, mesh.streams());
-        return mutateAtPrimary(
-                ReplicationServiceGrpc.getRemoveRegionMethod(),
-                RemoveRegionRequest.newBuilder().setRegion(region).build(),
-                flags,
-                region
-                        + " no longer receives changes. To use it as a standalone quorum:\nomnirelay mesh replication"
-                        + " leave --context FILE");
     }
 
     @Command(
