@@ -86,7 +86,7 @@ class ConsoleIT {
         Map<String, String> expected = Map.of(
                 "#mesh",
                 "peer-0002",
-                "#shards",
+                "#shards?namespace=orders",
                 "s-1",
                 "#quorum",
                 "What node-1 holds",
@@ -325,20 +325,29 @@ class ConsoleIT {
 
     @Test
     void search_findsSeveralLabels_andAnExactNameAmongManyMatches() throws Exception {
-        for (int i = 0; i < 7; i++) {
-            admin.put("/meshkit/config/a" + i + "-carts", "{\"document\": {}}");
+        for (String name : List.of("a0-x", "a1-x", "a2-x", "a3-x", "a4-x", "a5-x", "a6-x", "x")) {
+            admin.put("/meshkit/config/" + name, """
+                    {"document": {}, "setLabels": {"team": "shop", "is": "%s"}}""".formatted(name));
+            admin.post("/meshkit/shards", """
+                    {"shard": {"namespace": "many", "shardId": "%s"}}""".formatted(name));
         }
-        admin.put("/meshkit/config/carts", "{\"document\": {}, \"setLabels\": {\"a\": \"b\", \"c\": \"d\"}}");
 
-        for (String text : List.of("a=b c=d", "a=b,c=d", "carts")) {
-            visit(admin, "#access");
-            browser.key("/");
-            browser.await("document.activeElement.name === 'search'");
-            browser.insert(text);
-            browser.awaitText(text.equals("carts") ? "More records may match" : "Use the arrow keys");
-            browser.key("Enter");
-            browser.await("location.hash === '#config?name=carts'");
+        for (String text : List.of("team=shop is=x", "team=shop,is=x", "x", "team=shop x")) {
+            assertThat(firstSearchResult(text)).as(text).isEqualTo("#config?name=x");
         }
+        assertThat(firstSearchResult("many/x")).isEqualTo("#shards?namespace=many&q=x");
+    }
+
+    private static String firstSearchResult(String text) throws InterruptedException {
+        visit(admin, "#access");
+        browser.key("/");
+        browser.await("document.activeElement.name === 'search'");
+        browser.insert(text);
+        browser.await(
+                "/^(More records|Use the arrow)/.test(document.querySelector('#search [role=status]').innerText)");
+        String link = browser.eval("document.querySelector('#search a').hash");
+        browser.press("Close");
+        return link;
     }
 
     @Test

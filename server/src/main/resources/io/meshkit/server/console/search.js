@@ -8,6 +8,7 @@ import {link, redraw} from './shell.js';
 import {conditionOf} from './signs.js';
 
 const PER_KIND_MAX = 6;
+const PAGE_SIZE_MAX = 500;
 const DELAY_MS = 150;
 
 let search = null;
@@ -35,41 +36,50 @@ addEventListener('keydown', event => {
   }
 });
 
-/** Returns the first records of a list, and the one with exactly that name if they do not include it. */
-async function firstOf(collection, filter, listField, recordField) {
-  const {[listField]: records, nextCursor} = await get(`meshkit/${collection}?${query({...filter, pageSize: PER_KIND_MAX})}`);
-  const hasMore = Boolean(nextCursor);
-  const {search: name, labelSelector} = filter;
-  if (hasMore && recordField && name && !labelSelector && !records.some(each => (each.name ?? each.scope) === name)) {
-    const exact = await get(`meshkit/${collection}/${encodeURIComponent(name)}`).catch(() => null);
-    return {records: exact ? [exact[recordField], ...records] : records, hasMore};
-  }
-  return {records, hasMore};
+/** The fields of the responses that list and get a collection's records. */
+const FIELDS = {services: ['services', 'service'], config: ['configs', 'config'], leaders: ['leaderships', 'leadership'], shards: ['shards', 'shard']};
+
+/**
+ * Returns the first records of a list. If there are more, it adds the record with exactly the typed name.
+ *
+ * @param exactPath the path of that record below the collection, if a name was typed
+ */
+async function firstOf(collection, filter, exactPath) {
+  const [listField, recordField] = FIELDS[collection];
+  const {[listField]: records, nextCursor} = await get(`meshkit/${collection}?${query({pageSize: PER_KIND_MAX, ...filter})}`);
+  const exact = nextCursor && exactPath && (await get(`meshkit/${collection}/${exactPath}`).catch(() => null))?.[recordField];
+  const hasLabels = matcherOf(filter.labelSelector, () => []);
+  return {records: exact && hasLabels(exact) ? [exact, ...records] : records, hasMore: Boolean(nextCursor)};
 }
 
 /** Asks the registry for the kinds of records that the page does not hold. */
 async function ask(asked, text) {
-  const isLabel = word => /^!|=/.test(word);
   const labelSelector = wordsOf(text).filter(isLabel).join();
-  const names = wordsOf(text).filter(word => !isLabel(word));
-  const [, namespace, shardId] = /^(\w[\w.-]*)\/([^/]*)$/.exec(names[0] ?? '') ?? [];
+  const names = namesOf(text);
   // The registry searches for one word, so the others are checked here.
   const filter = {labelSelector, search: names[0]};
   const matchesNames = matcherOf(names.join(), each => [each.name]);
   const resultsOf = async (found, resultOf) => {
     const {records, hasMore} = await found;
-    const matches = records.map(resultOf).filter(matchesNames).sort(exactFirst(text));
+    const distinct = new Map(records.map(resultOf).map(each => [each.name, each]));
+    const matches = [...distinct.values()].filter(matchesNames).sort(exactFirst(text));
     return {matches: matches.slice(0, PER_KIND_MAX), hasMore: hasMore || matches.length > PER_KIND_MAX};
   };
+  const exactPath = encodeURIComponent(names[0] ?? '');
+  // The registry cannot search services by name.
   const services = labelSelector
-    ? firstOf('services', {labelSelector}, 'services')
+    ? firstOf('services', {labelSelector, pageSize: PAGE_SIZE_MAX}, exactPath)
     : (asked.services ??= get('meshkit/service-status')).then(found => ({records: found.services}));
+  const [, namespace, shardId] = /^(\w[\w.-]*)\/([\w.-]*)$/.exec(names[0] ?? '') ?? [];
+  const shards = namespace
+    ? firstOf('shards', {labelSelector, namespace, search: shardId}, shardId && names[0])
+    : firstOf('shards', filter);
   const results = await Promise.allSettled([
     resultsOf(services, ({name}) => ({kind: 'Service', name, href: link('services', {name})})),
-    resultsOf(firstOf('config', filter, 'configs', 'config'), ({name}) => ({kind: 'Config', name, href: link('config', {name})})),
-    resultsOf(firstOf('leaders', filter, 'leaderships', 'leadership'), ({scope, leaderId}) => (
+    resultsOf(firstOf('config', filter, exactPath), ({name}) => ({kind: 'Config', name, href: link('config', {name})})),
+    resultsOf(firstOf('leaders', filter, exactPath), ({scope, leaderId}) => (
       {kind: 'Lock', name: scope, note: leaderId ? `held by ${leaderId}` : 'not held', href: link('workers', {lock: scope})})),
-    resultsOf(firstOf('shards', namespace ? {labelSelector, namespace, search: shardId} : filter, 'shards'), each => (
+    resultsOf(shards, each => (
       {kind: 'Shard', name: `${each.namespace}/${each.shardId}`, href: link('shards', {namespace: each.namespace, q: each.shardId})})),
   ]);
   if (asked.text.trim() === text) {
@@ -84,8 +94,13 @@ async function ask(asked, text) {
   }
 }
 
+const isLabel = word => /^!|=/.test(word);
+
+const namesOf = text => wordsOf(text).filter(word => !isLabel(word));
+
 function exactFirst(text) {
-  const rank = each => (each.isExact || each.name === text ? 0 : 1);
+  const names = namesOf(text);
+  const rank = each => (each.isExact || names.includes(each.name) ? 0 : 1);
   return (a, b) => rank(a) - rank(b);
 }
 
@@ -150,7 +165,7 @@ export function searchDialog(live) {
       <ul class="plain results">${found.map(each => html`
         <li><a href=${each.href} @click=${close}><span class="soft">${each.kind}</span><span>${each.name} <span class="soft">${each.note}</span></span></a></li>`)}</ul>
       <p class="soft" role="status">${search.problem ? `The results may be incomplete: ${search.problem.message}`
-        : search.isPending ? 'Searching…' : search.hasMore ? 'More records may match. Type more of the name to find them.'
+        : search.isPending ? 'Searching…' : search.hasMore ? 'More records may match. Type more of the name, or filter the view of their kind.'
         : found.length ? 'Use the arrow keys to choose, and Enter to open.'
         : search.text.trim() ? nothing : 'Finds peers, services, config documents, locks, shards and clusters.'}</p>
     </dialog>`;
