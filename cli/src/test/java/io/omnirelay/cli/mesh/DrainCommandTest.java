@@ -271,19 +271,19 @@ class DrainCommandTest {
         "b,SUSPECT,1,w-4 has stopped renewing its lease"
     })
     void fleet_whosePeerCrashesOnceItServes_stops(String zone, String status, long leaseId, String error) {
-        fleet.onResume(peer -> peer.setStatus(PeerStatus.valueOf("PEER_STATUS_" + status))
-                .setLease(peer.getLease().toBuilder().setId(leaseId)));
+        fleet.onResume(peer -> {
+            peer.getMetaBuilder().setModRevision(3);
+            peer.getLeaseBuilder().setId(leaseId).getGrantedAtBuilder().setSeconds(leaseId - 1);
+            return peer.setStatus(PeerStatus.valueOf("PEER_STATUS_" + status));
+        });
 
         Cli.Result result = drain("-l", "zone=" + zone, "--exec", "true", "--yes", "--timeout", "8s");
 
         assertThat(result.exitCode()).as(result.err()).isEqualTo(6);
         assertThat(result.err()).contains(error, "--run 1");
         assertThat(registry.requests("DrainPeer")).hasSize(1);
-        if (status.equals("SUSPECT")) {
-            assertThat(drain("-l", "zone=" + zone, "--exec", "true", "--yes", "--timeout", "3s", "--run", "1")
-                            .err())
-                    .contains(error);
-        }
+        Cli.Result resumed = drain("-l", "zone=" + zone, "--exec", "true", "--run", "1", "--dry-run");
+        assertThat(resumed.out()).startsWith("dry run, would drain and return to service " + error.split(" ", 2)[0]);
     }
 
     @Test

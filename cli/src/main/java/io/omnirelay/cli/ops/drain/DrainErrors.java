@@ -60,6 +60,7 @@ final class DrainErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "peer " + peer + " stopped or lost its lease soon after it was returned to service",
                 "No more peers were restarted. Check its log before you continue, because it may have crashed."
+                        + " With --run, it is restarted again first, unless it had a new id or you cordon it."
                         + " `omnirelay mesh peers list` shows any peers that are still drained.");
     }
 

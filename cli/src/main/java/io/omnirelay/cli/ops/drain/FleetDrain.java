@@ -3,18 +3,12 @@ package io.omnirelay.cli.ops.drain;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
-import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.AuditOutcome;
-import io.meshkit.v1.AuditServiceGrpc;
-import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
-import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.ResumePeerRequest;
 import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.Poller;
@@ -30,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -173,48 +166,34 @@ public final class FleetDrain {
     }
 
     /**
-     * Returns the ids of the peers that still need a restart. Skips peers that this run has already returned to
-     * service, peers that have registered since it began, and peers that someone else took out of service.
+     * Returns the ids of the peers that still need a restart, beginning with those that have stopped since their last
+     * one. Skips the other peers that this run has returned to service, peers that have registered since it began, and
+     * peers that someone else took out of service.
      */
     private List<String> pendingIds(List<Peer> selectedPeers) {
-        Set<String> drainedIds = startRevision == 0 ? Set.of() : peersChangedBy("DrainPeer");
-        Set<String> resumedIds = startRevision == 0 ? Set.of() : peersChangedBy("ResumePeer");
+        RunHistory history = RunHistory.read(session, startRevision, plan.batch());
+        List<String> stoppedIds = new ArrayList<>();
         List<String> idsToDrain = new ArrayList<>();
         List<String> skippedIds = new ArrayList<>();
         for (Peer peer : selectedPeers) {
-            boolean isInService = peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE
-                    && peer.getStatus() != PeerStatus.PEER_STATUS_LEFT;
+            boolean isActive = peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE;
+            boolean isInService = isActive && peer.getStatus() != PeerStatus.PEER_STATUS_LEFT;
             boolean isNew = startRevision > 0 && peer.getMeta().getCreateRevision() > startRevision;
-            if (!isNew && !resumedIds.contains(peer.getId())) {
-                (isInService || drainedIds.contains(peer.getId()) ? idsToDrain : skippedIds).add(peer.getId());
-            } else if (peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT) {
-                // The earlier run may have ended while it was waiting for this peer.
-                restartedPeers.add(peer);
+            if (history.hasStoppedSinceResume(peer)) {
+                (isActive ? stoppedIds : skippedIds).add(peer.getId());
+            } else if (!isNew && !history.wasResumed(peer)) {
+                (isInService || history.wasDrained(peer) ? idsToDrain : skippedIds).add(peer.getId());
+            } else if (isNew && peer.getStatus() != PeerStatus.PEER_STATUS_ALIVE) {
+                skippedIds.add(peer.getId());
             }
         }
         if (!skippedIds.isEmpty()) {
             printStatus("skipped, already out of service: " + String.join(", ", skippedIds));
         }
-        return idsToDrain;
-    }
-
-    /** Returns the peers that this RPC has changed since the run began. */
-    private Set<String> peersChangedBy(String rpcName) {
-        return session.client()
-                .pages(
-                        AuditServiceGrpc.getListAuditHeadsMethod(),
-                        ListAuditHeadsRequest.newBuilder()
-                                .setPage(PageRequest.newBuilder().setSize(500))
-                                .setKind("peer")
-                                .setVerb(rpcName)
-                                .setFromRevision(startRevision)
-                                .setOutcome(AuditOutcome.AUDIT_OUTCOME_APPLIED)
-                                .build(),
-                        session.settings())
-                .records(AuditEntry.class)
-                .flatMap(entry -> entry.getChangesList().stream())
-                .map(RecordChange::getName)
-                .collect(Collectors.toCollection(HashSet::new));
+        if (!stoppedIds.isEmpty()) {
+            printStatus("stopped since their restart, so restarted again: " + String.join(", ", stoppedIds));
+        }
+        return Stream.concat(stoppedIds.stream(), idsToDrain.stream()).toList();
     }
 
     private void beginDrain(String peer) {
