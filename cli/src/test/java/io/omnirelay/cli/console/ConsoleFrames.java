@@ -76,7 +76,7 @@ class ConsoleFrames {
                             + open(browser, "workers", "no locks")
                             + open(browser, "workers?tab=shards", "No worker holds")
                             + open(browser, "quorum", "holds")
-                            + open(browser, "replication", "no replication")
+                            + open(browser, "replication", "Replication is not configured")
                             + open(browser, "transport", "Calls by transport")
                             + open(browser, "audit", "Transact")
                             + open(browser, "approvals", "No changes are waiting")

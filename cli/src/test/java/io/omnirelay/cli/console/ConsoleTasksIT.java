@@ -150,7 +150,8 @@ class ConsoleTasksIT {
         assertThat(browser.eval("document.querySelector('.cm-comment').innerText"))
                 .isEqualTo("# <b>Orders</b>");
         // The check of the syntax merges nothing, so it does not notice that these numbers cannot be merged.
-        assertThat(browser.eval("import('./editor.js').then(editor => editor.validate('yaml', '<<: 1\\n<<: 2'))"))
+        assertThat(browser.eval(
+                        "import('./console/editor.js').then(editor => editor.validate('yaml', '<<: 1\\n<<: 2'))"))
                 .isEqualTo("null");
         typeOverLine(4, "retries: 5");
         browser.awaitText("You have unsaved changes");
@@ -281,7 +282,8 @@ class ConsoleTasksIT {
 
     @Test
     void audit_findsAnEntryBehindAnEmptyPage() throws Exception {
-        store("needle", SETTINGS);
+        console.put("/meshkit/config/needle", """
+                {"document": {}, "options": {"changeTicket": "T-OLD"}}""");
         Random random = new Random(1);
         byte[] bytes = new byte[250_000];
         for (int i = 0; i < 48; i++) {
@@ -289,11 +291,11 @@ class ConsoleTasksIT {
             console.put("/meshkit/config/large", """
                     {"text": {"format": "text", "content": "%s"}}""".formatted(HexFormat.of().formatHex(bytes)));
         }
-        String firstPage = console.send("GET", "/meshkit/audit?descending=true&kind=config&name=needle", "")
+        String firstPage = console.send("GET", "/meshkit/audit?descending=true&changeTicket=T-OLD", "")
                 .body();
         assertThat(firstPage).contains("nextCursor").doesNotContain("PutConfig");
 
-        visit("#audit?kind=config&name=needle");
+        visit("#audit?ticket=T-OLD");
 
         browser.awaitText("config needle");
     }
