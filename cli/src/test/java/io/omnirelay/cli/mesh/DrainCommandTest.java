@@ -282,8 +282,12 @@ class DrainCommandTest {
         assertThat(result.exitCode()).as(result.err()).isEqualTo(6);
         assertThat(result.err()).contains(error, "--run 1");
         assertThat(registry.requests("DrainPeer")).hasSize(1);
+        // Neither another peer's return nor a second drain, as before a failed restart, makes the peer count as done.
+        cli.ok("mesh", "peers", "resume", "w-5");
+        String crashed = error.split(" ", 2)[0];
+        assertThat(drain(crashed, "--yes").exitCode()).isZero();
         Cli.Result resumed = drain("-l", "zone=" + zone, "--exec", "true", "--run", "1", "--dry-run");
-        assertThat(resumed.out()).startsWith("dry run, would drain and return to service " + error.split(" ", 2)[0]);
+        assertThat(resumed.out()).startsWith("dry run, would drain and return to service " + crashed);
     }
 
     @Test

@@ -171,16 +171,18 @@ public final class FleetDrain {
      * peers that someone else took out of service.
      */
     private List<String> pendingIds(List<Peer> selectedPeers) {
-        RunHistory history = RunHistory.read(session, startRevision, plan.batch());
+        RunHistory history = RunHistory.read(session, startRevision);
         List<String> stoppedIds = new ArrayList<>();
         List<String> idsToDrain = new ArrayList<>();
         List<String> skippedIds = new ArrayList<>();
         for (Peer peer : selectedPeers) {
-            boolean isActive = peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE;
-            boolean isInService = isActive && peer.getStatus() != PeerStatus.PEER_STATUS_LEFT;
+            boolean isInService = peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE
+                    && peer.getStatus() != PeerStatus.PEER_STATUS_LEFT;
             boolean isNew = startRevision > 0 && peer.getMeta().getCreateRevision() > startRevision;
             if (history.hasStoppedSinceResume(peer)) {
-                (isActive ? stoppedIds : skippedIds).add(peer.getId());
+                boolean isExcluded =
+                        peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_CORDONED || peer.getQuarantined();
+                (isExcluded ? skippedIds : stoppedIds).add(peer.getId());
             } else if (!isNew && !history.wasResumed(peer)) {
                 (isInService || history.wasDrained(peer) ? idsToDrain : skippedIds).add(peer.getId());
             } else if (isNew && peer.getStatus() != PeerStatus.PEER_STATUS_ALIVE) {

@@ -39,7 +39,7 @@ final class LeaseRenewals {
         if (!isAlive || !peer.hasLease()) {
             return isAlive;
         }
-        if (peer.getLease().getTtl().getSeconds() > TTL_SECONDS_MAX) {
+        if (hasLongLease(peer)) {
             checks.skip(
                     "that peers with a TTL above " + TTL_SECONDS_MAX + " s are running again",
                     "they renew their leases too rarely");
@@ -49,6 +49,10 @@ final class LeaseRenewals {
                         "that peers renew their leases",
                         () -> hasRenewed(peer.getLease().getId()))
                 .orElse(true);
+    }
+
+    static boolean hasLongLease(Peer peer) {
+        return peer.getLease().getTtl().getSeconds() > TTL_SECONDS_MAX;
     }
 
     /** Returns true if {@link #isRenewing} has observed the peer's renewals, rather than assumed them. */

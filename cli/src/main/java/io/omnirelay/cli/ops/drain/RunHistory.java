@@ -10,26 +10,16 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import io.omnirelay.cli.common.Session;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
-/**
- * What an interrupted rolling drain has done, according to the audit history. Each map has the latest entry by peer id.
- *
- * @param lastBatchResumes the resumes of the last batch, whose peers may have stopped the run
- */
-record RunHistory(
-        Map<String, AuditEntry> drains, Map<String, AuditEntry> resumes, Map<String, AuditEntry> lastBatchResumes) {
+/** What an interrupted rolling drain has done, according to the audit history: the latest entries by peer id. */
+record RunHistory(Map<String, AuditEntry> drains, Map<String, AuditEntry> resumes) {
     /** @param startRevision the run's first revision, or 0 for a new run */
-    static RunHistory read(Session session, long startRevision, int batchSize) {
-        if (startRevision == 0) {
-            return new RunHistory(Map.of(), Map.of(), Map.of());
-        }
-        List<AuditEntry> resumes = entries(session, startRevision, "ResumePeer");
-        return new RunHistory(
-                byPeer(entries(session, startRevision, "DrainPeer")),
-                byPeer(resumes),
-                byPeer(resumes.subList(Math.max(0, resumes.size() - batchSize), resumes.size())));
+    static RunHistory read(Session session, long startRevision) {
+        return startRevision == 0
+                ? new RunHistory(Map.of(), Map.of())
+                : new RunHistory(
+                        entries(session, startRevision, "DrainPeer"), entries(session, startRevision, "ResumePeer"));
     }
 
     boolean wasDrained(Peer peer) {
@@ -40,18 +30,22 @@ record RunHistory(
         return resumes.containsKey(peer.getId());
     }
 
-    /** Returns true if a peer of the last batch has stopped, or has registered again, since its return to service. */
+    /** Returns true if the peer has stopped, or has registered again, since its return to service. */
     boolean hasStoppedSinceResume(Peer peer) {
-        AuditEntry resume = lastBatchResumes.get(peer.getId());
+        AuditEntry resume = resumes.get(peer.getId());
         // A peer that was replaced had left before it was resumed, and has not changed since.
-        return resume != null
-                && peer.getMeta().getModRevision() > resume.getRevision()
-                && (peer.getStatus() != PeerStatus.PEER_STATUS_ALIVE
-                        || Timestamps.compare(peer.getLease().getGrantedAt(), resume.getTime()) > 0);
+        if (resume == null || peer.getMeta().getModRevision() <= resume.getRevision()) {
+            return false;
+        }
+        // The run does not wait for a long lease, so a healthy peer may register after its resume.
+        return peer.getStatus() != PeerStatus.PEER_STATUS_ALIVE
+                || (!LeaseRenewals.hasLongLease(peer)
+                        && Timestamps.compare(peer.getLease().getGrantedAt(), resume.getTime()) > 0);
     }
 
-    private static List<AuditEntry> entries(Session session, long startRevision, String rpcName) {
-        return session.client()
+    private static Map<String, AuditEntry> entries(Session session, long startRevision, String rpcName) {
+        Map<String, AuditEntry> byPeer = new HashMap<>();
+        session.client()
                 .pages(
                         AuditServiceGrpc.getListAuditHeadsMethod(),
                         ListAuditHeadsRequest.newBuilder()
@@ -63,12 +57,7 @@ record RunHistory(
                                 .build(),
                         session.settings())
                 .records(AuditEntry.class)
-                .toList();
-    }
-
-    private static Map<String, AuditEntry> byPeer(List<AuditEntry> entries) {
-        Map<String, AuditEntry> byPeer = new HashMap<>();
-        entries.forEach(entry -> entry.getChangesList().forEach(change -> byPeer.put(change.getName(), entry)));
+                .forEach(entry -> entry.getChangesList().forEach(change -> byPeer.put(change.getName(), entry)));
         return byPeer;
     }
 }
