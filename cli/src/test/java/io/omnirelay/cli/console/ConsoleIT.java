@@ -330,12 +330,15 @@ class ConsoleIT {
                     {"document": {}, "setLabels": {"team": "shop", "is": "%s"}}""".formatted(name));
             admin.post("/meshkit/shards", """
                     {"shard": {"namespace": "many", "shardId": "%s"}}""".formatted(name));
+            admin.post("/meshkit/peers", """
+                    {"peer": {"id": "%sy", "role": "r", "meta": {"labels": {"team": "web"}}}}""".formatted(name));
         }
 
         for (String text : List.of("team=shop is=x", "team=shop,is=x", "x", "team=shop x")) {
             assertThat(firstSearchResult(text)).as(text).isEqualTo("#config?name=x");
         }
         assertThat(firstSearchResult("many/x")).isEqualTo("#shards?namespace=many&q=x");
+        assertThat(firstSearchResult("team=web xy")).isEqualTo("#mesh?peer=xy");
     }
 
     private static String firstSearchResult(String text) throws InterruptedException {

@@ -118,8 +118,10 @@ function results(live) {
   if (!text) {
     return [];
   }
+  const names = namesOf(text);
   // 10.0.0.1 should come before 10.0.0.17.
-  const isExact = peer => peer.id === text || peer.endpoints.some(({address}) => address === text || address.startsWith(`${text}:`));
+  const isExact = peer => names.some(name => peer.id === name
+    || peer.endpoints.some(({address}) => address === name || address.startsWith(`${name}:`)));
   const peers = live.list('peer').filter(matcher(text));
   const found = [
     ...[...peers.filter(isExact), ...peers.filter(peer => !isExact(peer))].slice(0, PER_KIND_MAX).map(peer => ({
