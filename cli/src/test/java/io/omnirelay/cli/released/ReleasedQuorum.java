@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * The quorum that a release has left, in a scratch copy. Its ports are fixed by its Raft configuration, so no other
- * test may use them: four each, from 26440 for 1657bbb, 26540 for 1083c181, 26640 for b16de4e9 and 26740 for 21cbfb85.
+ * test may use them: four each, from 26440 for the first release, and 100 higher for each later one.
  */
 final class ReleasedQuorum implements AutoCloseable {
     /**

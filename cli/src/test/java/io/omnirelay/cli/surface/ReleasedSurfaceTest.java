@@ -31,6 +31,8 @@ class ReleasedSurfaceTest {
 
     @Test
     void releases_areFound() throws IOException {
-        assertThat(Release.all()).extracting(Release::toString).contains("1657bbb", "1083c181", "b16de4e9", "21cbfb85");
+        assertThat(Release.all())
+                .extracting(Release::toString)
+                .contains("1657bbb", "1083c181", "b16de4e9", "21cbfb85", "0ef0dea1");
     }
 }

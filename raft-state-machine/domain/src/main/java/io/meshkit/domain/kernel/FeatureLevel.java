@@ -115,7 +115,7 @@ public final class FeatureLevel {
     /** Regions that share credentials learn which workload CAs the others have retired. */
     public static final int SHARED_RETIREMENTS = 5;
 
-    /** The highest level that this version supports. Levels 1 to 4 are released and must not change. */
+    /** The highest level that this version supports. Levels 1 to 5 are released and must not change. */
     public static final int NEWEST = 5;
 
     private FeatureLevel() {}
