@@ -58,6 +58,7 @@ jobs:
       - uses: graalvm/setup-graalvm@v1
         with:
           distribution: graalvm-community
+          version: 25 # Without it, the action finds only the tags jdk-25.*, and not the newer graal-25.*.
           java-version: 25
           set-java-home: false
       - run: .ci/checks/native
