@@ -35,6 +35,9 @@ public final class Application {
     /** So long that only the end of the standard input stops the writers. */
     private static final long MAX_RUN_NANOS = TimeUnit.DAYS.toNanos(30);
 
+    /** On a slow machine the writers fall behind during faults. They may take this long to make the writes that are due. */
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     private final MeshKitClient client;
     private final ApplicationReporter reporter;
     private final CounterVerifier counters;
@@ -68,7 +71,7 @@ public final class Application {
 
     private void run(double rate) throws IOException, InterruptedException {
         reporter.reportReady();
-        Pacer pacer = new Pacer(rate, MAX_RUN_NANOS, System::nanoTime);
+        Pacer pacer = new Pacer(rate, MAX_RUN_NANOS, CATCH_UP_NANOS, System::nanoTime);
         List<Thread> writers = new ArrayList<>();
         for (int i = 0; i < DOCUMENTS; i++) {
             String document = name + "." + i;
@@ -78,7 +81,7 @@ public final class Application {
         while (System.in.read() >= 0) {
             // Waits for the end of the input; its content does not matter.
         }
-        pacer.stop();
+        pacer.finish();
         for (Thread writer : writers) {
             writer.join();
         }

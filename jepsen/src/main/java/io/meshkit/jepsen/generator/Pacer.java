@@ -19,10 +19,10 @@ public final class Pacer {
     private final LongSupplier clockNanos;
     private final LongConsumer sleeper;
     private final long startNanos;
-    private final long durationNanos;
     private final long graceNanos;
     private final double nanosPerOperation;
     private final AtomicLong nextOperation = new AtomicLong();
+    private volatile long durationNanos;
     private volatile BooleanSupplier extendCondition = () -> false;
     private volatile boolean stopped;
     private volatile long dropAfterNanos = Long.MAX_VALUE;
@@ -80,6 +80,11 @@ public final class Pacer {
     /** Drops operations that are overdue by more than this, so that a long outage is not followed by a burst. */
     public void dropIfOverdueBy(Duration maxLateness) {
         dropAfterNanos = maxLateness.toNanos();
+    }
+
+    /** Moves the time limit to now. Unlike after {@link #stop}, late operations may still start in the grace period. */
+    public void finish() {
+        durationNanos = clockNanos.getAsLong() - startNanos;
     }
 
     public void stop() {

@@ -24,8 +24,8 @@ final class Applications implements AutoCloseable {
     private static final long START_TIMEOUT_MS = 60_000;
     private static final long POLL_INTERVAL_MS = 50;
 
-    /** Longer than the minute for which an application waits for its watch to catch up before it exits. */
-    private static final long EXIT_TIMEOUT_SECONDS = 120;
+    /** Before it exits, an application allows a minute each for its writers and its watch to catch up. */
+    private static final long EXIT_TIMEOUT_SECONDS = 180;
 
     private final Path logDirectory;
     private final double rate;

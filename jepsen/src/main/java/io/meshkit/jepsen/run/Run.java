@@ -29,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +57,7 @@ final class Run {
     private final Map<String, Nemesis> nemeses;
     private final FaultSelection faultSelection;
     private final PrintStream out;
-    private final List<Judgement> judgements = Collections.synchronizedList(new ArrayList<>());
+    private final List<Judgement> judgements = new ArrayList<>();
     private final SequencedMap<String, String> recordedSettings = new LinkedHashMap<>();
 
     /** @param nemeses the fault injectors that this machine supports, by name */
@@ -191,7 +190,9 @@ final class Run {
     }
 
     private void runLeadIn(LoadRunner load) throws InterruptedException {
-        String seconds = String.format(Locale.ROOT, "%.1f", LeadIn.run(load, options.rate()));
+        LeadIn leadIn = new LeadIn(options.rate(), load::completed, System::nanoTime);
+        String seconds = String.format(Locale.ROOT, "%.1f", leadIn.run(load));
+        judgements.add(leadIn.rateCheck());
         recordedSettings.put(TestInfo.LEAD_IN_SECONDS, seconds);
         out.println("lead-in: " + load.completed() + " operations in " + seconds + " s");
     }
@@ -206,29 +207,16 @@ final class Run {
                 options.rate(),
                 options.threads(),
                 schedule.steps().size());
-        long quietMs = schedule.steps().isEmpty()
-                ? TimeUnit.SECONDS.toMillis(options.timeLimitSeconds())
-                : schedule.steps().get(0).startMs();
         long limitNanos = TimeUnit.SECONDS.toNanos(options.timeLimitSeconds());
         Pacer pacer = new Pacer(options.rate(), limitNanos, limitNanos / GRACE_PERIOD_DIVISOR, System::nanoTime);
         long startNanos = System.nanoTime();
         long completedBefore = load.completed();
-        Thread rateCheckThread = Thread.ofPlatform().name("meter").start(() -> {
-            try {
-                TimeUnit.MILLISECONDS.sleep(quietMs);
-                judgements.add(
-                        RunChecks.checkRate(load.completed() - completedBefore, quietMs / 1000.0, options.rate()));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
         FaultRunner.RecoveryWait recoveryWait = () -> faultContext.cluster().awaitReady(RECOVERY_TIMEOUT);
         try (FaultRunner faults = new FaultRunner(
                 schedule, Duration.ofNanos(limitNanos), nemeses, faultContext, recoveryWait, history, out)) {
             faults.start();
             pacer.extendWhile(faults::hasUnfinishedFaults);
             load.run(pacer);
-            rateCheckThread.join();
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             recordedSettings.put("loadSeconds", String.format(Locale.ROOT, "%.1f", seconds));
             out.printf(
@@ -238,8 +226,6 @@ final class Run {
                     seconds,
                     options.rate() * options.timeLimitSeconds());
             return faults.finish();
-        } finally {
-            rateCheckThread.interrupt();
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 final class RunChecks {
     /** Below this many operations per second before the first fault, the faults would test very little. */
-    static final double RATE_MIN = 100;
+    private static final double RATE_MIN = 100;
 
     /** The share of the offered operations that must complete. */
     private static final double OFFERED_SHARE_MIN = 0.8;
@@ -28,7 +28,7 @@ final class RunChecks {
     /**
      * Checks that the load was high enough.
      *
-     * @param seconds the duration of the load before the first fault
+     * @param seconds the time in which the operations completed
      * @param offeredRate the offered operations per second
      */
     static Judgement checkRate(long operations, double seconds, double offeredRate) {

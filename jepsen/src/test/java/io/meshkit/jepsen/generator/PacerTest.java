@@ -67,6 +67,20 @@ class PacerTest {
     }
 
     @Test
+    void finish_stillOffersTheOperationsThatWereDue_andNoLaterOnes() {
+        Clock clock = new Clock();
+        Pacer pacer = clock.pacer(SECOND);
+        clock.now.addAndGet(SECOND); // Nobody was free for a second.
+        pacer.finish();
+        int offered = 0;
+        while (pacer.await()) {
+            offered++;
+        }
+
+        assertThat(offered).isBetween(50, 51);
+    }
+
+    @Test
     void goOnWhile_offersTheRateUntilItHoldsNoMore() {
         Clock clock = new Clock();
         Pacer pacer = clock.pacer(0);
