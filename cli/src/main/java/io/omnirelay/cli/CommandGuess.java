@@ -122,23 +122,24 @@ final class CommandGuess {
                 .map(match -> preferList(match.path(), hasRecordName))
                 .distinct()
                 .toList();
-        CommandLine root = Main.wholeCommandLine(Streams.ofProcess());
         List<String> validCommands = bestPaths.stream()
                 .map(path -> Stream.concat(path.stream(), remainingArguments.stream())
                         .toList())
-                .filter(words -> accepts(root, words))
+                .filter(CommandGuess::accepts)
                 .map(words -> words.stream().map(ShellWord::quote).collect(Collectors.joining(" ")))
                 .toList();
         return Optional.of(
-                (validCommands.isEmpty() ? bestPaths.stream().map(path -> usage(root, path)) : validCommands.stream())
+                (validCommands.isEmpty() ? bestPaths.stream().map(CommandGuess::usage) : validCommands.stream())
                         .limit(SUGGESTIONS_MAX)
                         .collect(Collectors.joining(", or omnirelay ", "Did you mean omnirelay ", "? ")));
     }
 
     /** Returns true if the words parse as a complete command. Does not run it. */
-    private static boolean accepts(CommandLine root, List<String> words) {
+    private static boolean accepts(List<String> words) {
+        List<String> arguments = Arguments.normalized(words);
         try {
-            CommandLine last = root.parseArgs(Arguments.normalized(words).toArray(String[]::new))
+            CommandLine last = Main.commandLine(arguments, Streams.ofProcess())
+                    .parseArgs(arguments.toArray(String[]::new))
                     .asCommandLineList()
                     .getLast();
             return last.getSubcommands().isEmpty() || last.isUsageHelpRequested();
@@ -148,8 +149,8 @@ final class CommandGuess {
     }
 
     /** Returns the command with its parameters and required options or, for a group, with {@code --help}. */
-    private static String usage(CommandLine root, List<String> path) {
-        CommandSpec command = root.getCommandSpec();
+    private static String usage(List<String> path) {
+        CommandSpec command = Main.commandLine(path, Streams.ofProcess()).getCommandSpec();
         for (String name : path) {
             command = Objects.requireNonNull(command.subcommands().get(name)).getCommandSpec();
         }

@@ -190,7 +190,7 @@ public final class Main implements HelpPageWriter {
     }
 
     /** Builds a command tree with only the commands that these arguments need. */
-    private static CommandLine commandLine(List<String> args, Streams streams) {
+    static CommandLine commandLine(List<String> args, Streams streams) {
         return commandLine(CommandTree.forArguments(factory(streams), CHILDREN, args), streams);
     }
 
