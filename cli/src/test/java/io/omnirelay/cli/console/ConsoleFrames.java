@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnirelay.cli.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleFrames {
     private static final int BASE_PORT = 21_300;
     private static final Path RESULTS = Path.of("target", "console");
+    private static final int SERVICES = 10 * Integer.getInteger("console.percent", 100);
+    private static final int PEERS = 10 * SERVICES;
+    private static final int SHARDS = 10 * PEERS;
+    private static final String LAST_PEER = "peer-%04d".formatted(PEERS - 1);
 
     /** Four rows a frame, as a quick wheel does. Gives the median, the 95th percentile and the longest, in ms. */
     private static final String SCROLL = """
@@ -53,22 +58,22 @@ class ConsoleFrames {
         assertThat(up.exitCode()).as(up.err()).isZero();
         RunningConsole console = RunningConsole.start(directory.resolve("quorum"));
         try (Browser browser = Browser.open(directory.resolve("profile"))) {
-            console.fill(10_000, i -> """
+            console.fill(PEERS, i -> """
                     {"registerPeer": {"peer": {"id": "peer-%04d", "region": "r-%d", "zone": "z-%d", "role": "service-%03d",
-                      "endpoints": [{"transport": "grpc", "address": "10.0.%d.%d:80"}]}}}""".formatted(i, i % 4, i % 3, i % 1_000, i / 250, i % 250 + 1));
+                      "endpoints": [{"transport": "grpc", "address": "10.0.%d.%d:80"}]}}}""".formatted(i, i % 4, i % 3, i % SERVICES, i / 250, i % 250 + 1));
             console.post("/meshkit/services", """
                     {"service": {"name": "all", "labelSelector": "!absent", "port": 81}}""");
-            console.fill(100_000, i -> """
-                    {"upsertShard": {"shard": {"namespace": "orders", "shardId": "s-%05d", "ownerNodeId": "peer-%04d"}}}""".formatted(i, i % 10_000));
+            console.fill(SHARDS, i -> """
+                    {"upsertShard": {"shard": {"namespace": "orders", "shardId": "s-%05d", "ownerNodeId": "peer-%04d"}}}""".formatted(i, i % PEERS));
             Files.writeString(
                     Files.createDirectories(RESULTS).resolve("frames.md"),
                     "| view | rows | median ms | 95 % | longest |\n|---|--:|--:|--:|--:|\n"
-                            + scroll(browser, console, "mesh", 10_000, "peer-9999")
-                            + scroll(browser, console, "shards", 100_000, "s-99999")
-                            + scroll(browser, console, "services", 1_000, "service-999")
-                            + scroll(browser, console, "services?name=all", 10_000, "peer-9999")
+                            + scroll(browser, console, "mesh", PEERS, LAST_PEER)
+                            + scroll(browser, console, "shards", SHARDS, "s-%05d".formatted(SHARDS - 1))
+                            + scroll(browser, console, "services", SERVICES, "service-%03d".formatted(SERVICES - 1))
+                            + scroll(browser, console, "services?name=all", PEERS, LAST_PEER)
                             + "\n| view | longest frame while it opens, ms |\n|---|--:|\n"
-                            + open(browser, "overview", "1,001")
+                            + open(browser, "overview", String.format(Locale.US, "%,d", SERVICES + 1))
                             + open(browser, "services", "service-000")
                             + open(browser, "config", "no config documents")
                             + open(browser, "mesh", "peer-0001")
@@ -100,8 +105,11 @@ class ConsoleFrames {
         browser.eval(RECORD);
         browser.key("/");
         browser.await("document.activeElement.name === 'search'");
-        "10.0.39.250".chars().forEach(typed -> browser.insert(Character.toString(typed)));
-        browser.awaitText("peer-9999");
+        "10.0.%d.%d"
+                .formatted((PEERS - 1) / 250, (PEERS - 1) % 250 + 1)
+                .chars()
+                .forEach(typed -> browser.insert(Character.toString(typed)));
+        browser.awaitText(LAST_PEER);
         return "| search | " + browser.eval(LONGEST) + " |\n";
     }
 

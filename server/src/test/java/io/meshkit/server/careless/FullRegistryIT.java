@@ -31,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
  * One client with {@code mesh.operate} fills the registry, churns it, reads everything and deletes it again. Meanwhile
  * another team keeps its lock, its lease, its lookups, its Consul agent and its audit entries.
  *
- * <p>{@code -Dcareless.percent} reduces the number of small records.
+ * <p>With {@code -Dcareless.large=500}, the large records of any one kind exceed the heap, and {@code
+ * -Dcareless.percent=100} fills the registry with small ones. Each step must end within ten minutes, which two slow
+ * cores do not achieve at those sizes.
  */
 @Tag("nightly")
 class FullRegistryIT {

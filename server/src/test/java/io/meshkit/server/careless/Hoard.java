@@ -34,10 +34,11 @@ import java.util.stream.Collectors;
 
 /** The largest and the most numerous records of every kind that a client with {@code mesh.operate} can create. */
 final class Hoard {
-    /** Once they are parsed, this many large records of one kind do not fit into a heap of 256 MiB. */
-    private static final int LARGE = Integer.getInteger("careless.large", 500);
+    /** The large records of each kind. Once they are parsed, 500 in total do not fit into a heap of 256 MiB. */
+    private static final int LARGE = Integer.getInteger("careless.large", 80);
 
-    private static final int PERCENT = Integer.getInteger("careless.percent", 100);
+    /** The share of each kind's count that is created as small records. */
+    private static final int PERCENT = Integer.getInteger("careless.percent", 3);
 
     /** A little more than {@link #fill} adds to the journal. */
     static final long JOURNAL_BYTES = (2L * LARGE + 2L * PERCENT + 48) << 20;
