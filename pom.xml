@@ -86,6 +86,8 @@
     <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=16</test.pool>
     <!-- Netty puts each private key into a key store in memory, and would derive a key with 10,000 rounds of SHA-256 for it. -->
     <test.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</test.keys>
+    <!-- BoringSSL would parse all of the system's CAs for each QUIC client and listener, although Java verifies certificates. -->
+    <test.cas>/dev/null</test.cas>
     <test.jvm.args/>
     <!-- The profile coverage sets this. -->
     <test.agent/>
@@ -105,8 +107,15 @@
     </junit.parameters>
     <!-- The JUnit tag expression that selects the *IT classes of a tier (docs/internals/testing.md). -->
     <it.tier>core</it.tier>
+    <!-- The same for the other tests. Those that use the class Samples run one in test.sample of their variants. -->
+    <test.tier/>
+    <test.sample>10</test.sample>
+    <test.first-tier>true</test.first-tier>
+    <!-- A module with such tests sets this to false. In the second tier, other modules then start no JVM to look for them. -->
+    <test.second-tier.skip>true</test.second-tier.skip>
     <!-- Classes below target/ that are compiled apart from the others, and never analyzed. -->
     <generated.classes/>
+    <build.is.partial>false</build.is.partial>
     <!-- What javadoc must find right. Comments may be missing: house style. -->
     <javadoc.lint>all,-missing</javadoc.lint>
     <!-- The profiles static-analysis and format-check set these. -->
@@ -981,6 +990,13 @@
         <configuration>
           <argLine>-Xmx${test.heap} ${test.jvm} ${test.pool} ${test.keys} ${jvm.flags} ${test.agent} ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <groups>${test.tier}</groups>
+          <systemPropertyVariables>
+            <test.sample>${test.sample}</test.sample>
+          </systemPropertyVariables>
+          <environmentVariables>
+            <SSL_CERT_FILE>${test.cas}</SSL_CERT_FILE>
+          </environmentVariables>
           <includes>
             <include>**/*Test.java</include>
             <include>**/*Properties.java</include>
@@ -997,6 +1013,32 @@
       </plugin>
 
       <plugin>
+        <!-- If Failsafe finds no test to run in a module, it reports the result of an earlier build again. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>forget-earlier-failures</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/failsafe-reports</directory>
+                  <includes>
+                    <include>failsafe-summary.xml</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${maven-surefire-plugin.version}</version>
@@ -1004,6 +1046,9 @@
           <argLine>-Xmx${test.heap} ${test.jvm} ${test.pool} ${test.keys} ${jvm.flags} ${test.agent} ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <groups>${it.tier}</groups>
+          <environmentVariables>
+            <SSL_CERT_FILE>${test.cas}</SSL_CERT_FILE>
+          </environmentVariables>
           <properties>
             <configurationParameters>
               ${junit.parameters}
@@ -1170,6 +1215,7 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
+                  <skip>${build.is.partial}</skip>
                   <target>
                     <delete>
                       <fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class" excludes="${generated.classes}" erroronmissingdir="false">
@@ -1188,6 +1234,7 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
+                  <skip>${build.is.partial}</skip>
                   <target>
                     <touch file="${project.build.directory}/analyzed" mkdirs="true" verbose="false"/>
                   </target>
@@ -1463,11 +1510,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- The second tier: the *IT classes that a plain `mvn verify` leaves out, and nothing that it has done. -->
+    <!-- The second tier: the *IT classes and the variants of other tests that a plain `mvn verify` leaves out. -->
     <profile>
       <id>processes</id>
       <properties>
         <it.tier>!core &amp; !nightly</it.tier>
+        <test.tier>sampled</test.tier>
+        <test.sample>1</test.sample>
+        <test.first-tier>false</test.first-tier>
         <enforcer.skip>true</enforcer.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
         <spotless.check.skip>true</spotless.check.skip>
@@ -1478,13 +1528,26 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <skip>true</skip>
+              <skip>${test.second-tier.skip}</skip>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- A test that is named with -Dit.test runs, whatever its tier. -->
+    <!-- A test that is named with -Dtest or -Dit.test runs completely, whatever its tier. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tier/>
+        <test.sample>1</test.sample>
+        <test.first-tier>false</test.first-tier>
+      </properties>
+    </profile>
     <profile>
       <id>named-process-tests</id>
       <activation>
@@ -1494,6 +1557,18 @@
       </activation>
       <properties>
         <it.tier/>
+      </properties>
+    </profile>
+    <!-- For .ci/changed: compiles and analyzes only the sources whose classes are missing or older. The next build without
+         -Dquick compiles them again, because they are newer than the mark of the last analysis. -->
+    <profile>
+      <id>partial-build</id>
+      <properties>
+        <build.is.partial>true</build.is.partial>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <!-- An annotation processor would replace its output with that for only these sources. -->
+        <maven.compiler.proc>none</maven.compiler.proc>
+        <enforcer.skip>true</enforcer.skip>
       </properties>
     </profile>
     <!-- The formatter uses the internals of the javac that runs Maven. That must read Java 25, and JDK 27 has changed them. -->

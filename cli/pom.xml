@@ -14,6 +14,8 @@
   <name>OmniRelay command line and distribution</name>
 
   <properties>
+    <test.second-tier.skip>false</test.second-tier.skip>
+    <test.parallelism>6</test.parallelism>
     <build.started>${maven.build.timestamp}</build.started>
     <!-- The launcher sets this when only the test tools are missing or stale. -->
     <dist.skip>false</dist.skip>

@@ -15,6 +15,7 @@
   <description>The Java client of MeshKit Registry: registration, discovery, watches and leadership.</description>
 
   <properties>
+    <test.second-tier.skip>false</test.second-tier.skip>
     <!-- Users embed this module, so its main code stays at Java 17. -->
     <maven.compiler.release>17</maven.compiler.release>
     <!-- For javadoc: these are no API. -->

@@ -14,6 +14,7 @@
   <name>MeshKit Jepsen-style checks</name>
 
   <properties>
+    <test.second-tier.skip>false</test.second-tier.skip>
     <!-- The simulation keeps one core busy while the quorums in the test JVM wait. -->
     <test.parallelism>2</test.parallelism>
   </properties>

@@ -14,9 +14,11 @@
   <name>MeshKit Registry server</name>
 
   <properties>
+    <test.second-tier.skip>false</test.second-tier.skip>
     <!-- Several quorums live in the test JVM. A full collection would stop them all for longer than an election timeout. -->
     <test.heap>2g</test.heap>
     <test.gc>-XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -Xms1g</test.gc>
+    <test.parallelism>6</test.parallelism>
     <!-- It is published only because the testkit's POM names the server, and has no API for users. -->
     <javadoc.lint>none</javadoc.lint>
   </properties>

@@ -154,12 +154,14 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The same tests, as they were compiled, with Boot 4 in its place. -->
+            <!-- The same tests, as they were compiled, with Boot 4 in its place. They are in the second tier. -->
             <id>boot-4</id>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
+              <skip>${test.first-tier}</skip>
+              <groups combine.self="override"/>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.springframework.boot:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.springframework:*</classpathDependencyExclude>

@@ -16,6 +16,7 @@
   <description>The registry's business rules, as pure functions of the store and the log.</description>
 
   <properties>
+    <test.second-tier.skip>false</test.second-tier.skip>
     <!-- It is published only because the testkit's POM names the server, and has no API for users. -->
     <javadoc.lint>none</javadoc.lint>
   </properties>

@@ -2,6 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Samples;
 import io.meshkit.v1.CanIResponse;
 import io.omnirelay.cli.EveryCommand.Sample;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,9 +48,10 @@ class CommonOptionsTest {
 
     /** Else a person reads of an option that does nothing, or a script does not learn that it did nothing. */
     @Test
+    @Tag(Samples.TAG)
     void options_areUsed_orLeaveTheHelpAndSaySo() throws Exception {
         List<String> wrong = new ArrayList<>();
-        for (Sample sample : EveryCommand.in(directory)) {
+        for (Sample sample : Samples.of(EveryCommand.in(directory))) {
             if (sample.path().equals("completion")) {
                 continue;
             }
@@ -81,9 +84,10 @@ class CommonOptionsTest {
 
     /** A reason may begin with a dash: whatever follows the name of an option is its value. */
     @Test
+    @Tag(Samples.TAG)
     void texts_mayLookLikeOptions() throws Exception {
         List<String> wrong = new ArrayList<>();
-        for (Sample sample : EveryCommand.in(directory)) {
+        for (Sample sample : Samples.of(EveryCommand.in(directory))) {
             for (var option : sample.spec().options()) {
                 if (option.arity().max() == 0 || option.type() != String.class) {
                     continue;

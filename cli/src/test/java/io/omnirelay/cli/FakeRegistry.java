@@ -108,6 +108,8 @@ public final class FakeRegistry implements AutoCloseable {
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .sslContext(GrpcSslContexts.forServer(
                                 stream(credential.certificatePem()), stream(credential.privateKeyPem()))
+                        // Otherwise each registry would load all CAs of the JDK.
+                        .trustManager(authority.root().certificate())
                         .build())
                 .fallbackHandlerRegistry(new HandlerRegistry() {
                     @Override

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.testing.Samples;
 import io.meshkit.v1.CanIResponse;
 import io.omnirelay.cli.EveryCommand.Sample;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.OptionSpec;
@@ -48,11 +50,12 @@ class OptionNamesTest {
     }
 
     @Test
+    @Tag(Samples.TAG)
     void fields_areKnownByTheOptionThatSetsThem() throws Exception {
         List<String> wrong = new ArrayList<>();
         TreeSet<String> seen = new TreeSet<>();
         int found = 0;
-        for (Sample sample : EveryCommand.in(directory)) {
+        for (Sample sample : Samples.of(EveryCommand.in(directory))) {
             // Several may set one field, as --limit the size of a page: then each of them is right.
             Map<String, Set<String>> setBy = new TreeMap<>();
             Set<String> untried = new TreeSet<>();
@@ -81,7 +84,7 @@ class OptionNamesTest {
             });
         }
         assertThat(wrong).isEmpty();
-        assertThat(found).isGreaterThan(100);
+        assertThat(found).isGreaterThan(Samples.count(100));
     }
 
     private List<String> changed(Sample sample, Message usual, OptionSpec option) {

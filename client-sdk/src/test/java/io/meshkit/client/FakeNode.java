@@ -51,6 +51,8 @@ final class FakeNode implements AutoCloseable {
             server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
                     .sslContext(GrpcSslContexts.forServer(
                                     tls.certificate().toFile(), tls.key().toFile())
+                            // Otherwise each node would load all CAs of the JDK.
+                            .trustManager(tls.certificate().toFile())
                             .build())
                     .maxConcurrentCallsPerConnection(STREAMS_MAX)
                     .fallbackHandlerRegistry(new HandlerRegistry() {

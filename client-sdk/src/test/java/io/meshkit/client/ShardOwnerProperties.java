@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.Shard;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,7 @@ import net.jqwik.api.Property;
  * Processes that are paused, cut off, killed, slow or closed, while their shards go to and fro: {@link OwnershipWorld} checks at
  * every moment that no shard has two owners. In the end, each has the one that it shall have.
  */
+@SampledTries
 class ShardOwnerProperties {
     private static final List<String> NODES = List.of("a", "b");
     private static final List<String> SHARDS = List.of("1", "2", "3", "4");

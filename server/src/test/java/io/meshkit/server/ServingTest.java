@@ -36,12 +36,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A node tells its clients when they should use another node, or another connection. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT) // Each test has its own nodes, and mostly waits for their timers.
+@Order(1)
 class ServingTest {
     private static final String NODE = "node-1";
 

@@ -2,17 +2,21 @@ package io.meshkit.jepsen.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each of these bugs is caught, within a bounded number of schedules, by a schedule that a person can read. */
+@Tag(Samples.TAG)
 class BugZooTest {
     private static final long SEED = 1;
     private static final int STEPS = 120;
@@ -24,8 +28,12 @@ class BugZooTest {
 
     private static final TreeMap<Bug, String> LINES = new TreeMap<>();
 
+    static List<Bug> bugs() {
+        return Samples.of(List.of(Bug.values()));
+    }
+
     @ParameterizedTest
-    @EnumSource(Bug.class)
+    @MethodSource("bugs")
     void bug_isCaughtAndItsScheduleIsShort(Bug bug) {
         long begun = System.nanoTime();
         Optional<Soak.Failure> caught = new Soak(1).run(SEED, SCHEDULES_MAX, STEPS, bug.members());

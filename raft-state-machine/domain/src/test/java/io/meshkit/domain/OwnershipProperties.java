@@ -2,6 +2,7 @@ package io.meshkit.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.ListRebalancePlansRequest;
 import io.meshkit.v1.ListRebalancePlansResponse;
 import io.meshkit.v1.RebalanceMove;
@@ -19,6 +20,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /** Workers come, go, die, hang and retire while the leader moves shards, or is another one. */
+@SampledTries
 class OwnershipProperties {
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
 

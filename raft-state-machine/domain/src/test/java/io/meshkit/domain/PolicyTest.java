@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.Command;
@@ -257,6 +258,7 @@ class PolicyTest {
         return Mutations.lists(30);
     }
 
+    @SampledTries
     @Property(tries = 150, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void whatNobodyCanMeet_letsNoVerbChangeAnything(
             @ForAll("mutations") List<Message> before, @ForAll("mutations") List<Message> after) {

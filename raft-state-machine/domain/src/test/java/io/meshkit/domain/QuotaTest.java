@@ -11,6 +11,7 @@ import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.DeleteQuotaRequest;
 import io.meshkit.v1.GetQuotaRequest;
 import io.meshkit.v1.GetQuotaResponse;
@@ -152,6 +153,7 @@ class QuotaTest {
         return Mutations.lists(40);
     }
 
+    @SampledTries
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void count_isTheNumberOfShards(
             @ForAll("mutations") List<Message> before,

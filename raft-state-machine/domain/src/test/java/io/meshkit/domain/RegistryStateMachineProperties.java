@@ -19,6 +19,7 @@ import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.storage.rocksdb.RocksDbStore;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.Command;
@@ -45,6 +46,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 
+@SampledTries
 class RegistryStateMachineProperties {
     @Provide
     Arbitrary<List<Message>> mutations() {

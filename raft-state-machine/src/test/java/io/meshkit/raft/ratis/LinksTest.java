@@ -28,10 +28,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Links between members in one JVM: real Ratis, TLS and disks. */
+@Order(1)
 class LinksTest {
     private static final int PIPELINED = 8;
 

@@ -41,10 +41,12 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Issuing keys and CAs in a quorum of two nodes in this JVM, of which only the first is configured with the member CA's key. */
+@Order(1)
 class AuthoritiesTest {
     private static final String FIRST = "node-1";
     private static final String SECOND = "node-2";

@@ -8,6 +8,7 @@ import io.meshkit.options.Scope;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.rpc.Rpc;
 import io.meshkit.server.xds.AdsClient;
+import io.meshkit.testing.Samples;
 import io.meshkit.v1.PeerStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +51,7 @@ class NonInterferenceTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag(Samples.TAG)
     void teamA_neitherSeesNorAffectsTeamB(long seed, @TempDir Path directory) throws Exception {
         long startMs = System.currentTimeMillis();
         try (NodeLog log = new NodeLog();
@@ -80,7 +83,7 @@ class NonInterferenceTest {
             softly.assertThat(Sets.symmetricDifference(one.log(), two.log()))
                     .as("lines in only one of the logs")
                     .isEmpty();
-            softly.assertThat(one.log()).hasSizeGreaterThan(TestRegistry.RPCS.size());
+            softly.assertThat(one.log()).hasSizeGreaterThan(Samples.count(TestRegistry.RPCS.size()));
             softly.assertThat(Stream.of(
                                     log.lines.stream(),
                                     one.metrics().lines(),
@@ -108,7 +111,7 @@ class NonInterferenceTest {
                 Teams teams = new Teams(registry, variant)) {
             String xds = xds(registry, teams.token(Job.SERVICE));
             List<Episode> episodes = new ArrayList<>();
-            for (Rpc rpc : TestRegistry.RPCS) {
+            for (Rpc rpc : Samples.of(TestRegistry.RPCS)) {
                 for (Job job : Job.values()) {
                     if (!isCoveredByAnother(job, rpc)) {
                         episodes.add(new Episode(registry, teams, rpc, job, seed));

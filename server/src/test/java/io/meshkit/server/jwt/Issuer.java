@@ -19,6 +19,8 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** Somebody who issues JWTs. */
@@ -26,20 +28,40 @@ public final class Issuer {
     public static final String NAME = "https://issuer.test";
     static final long NOW_MS = 1_900_000_000_000L;
 
+    /** Issuers with the same key ids share their RSA key, because it takes a second to generate. */
+    private static final Map<String, RSAKey> RSA_KEYS = new ConcurrentHashMap<>();
+
     final RSAKey rsa;
     final ECKey ec;
     private final String audience;
     private final long nowMs;
 
     public Issuer(String audience, String kids, long nowMs) {
+        this(audience, kids, nowMs, RSA_KEYS.computeIfAbsent(kids, Issuer::newRsaKey));
+    }
+
+    private Issuer(String audience, String kids, long nowMs, RSAKey rsa) {
         this.audience = audience;
         this.nowMs = nowMs;
+        this.rsa = rsa;
         try {
-            rsa = new RSAKeyGenerator(2048)
+            ec = new ECKeyGenerator(Curve.P_256).keyID(kids + "-ec").generate();
+        } catch (JOSEException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Returns an issuer whose keys have these ids too, but are different. */
+    static Issuer stranger(String audience, String kids, long nowMs) {
+        return new Issuer(audience, kids, nowMs, newRsaKey(kids));
+    }
+
+    private static RSAKey newRsaKey(String kids) {
+        try {
+            return new RSAKeyGenerator(2048)
                     .keyID(kids + "-rsa")
                     .keyUse(KeyUse.SIGNATURE)
                     .generate();
-            ec = new ECKeyGenerator(Curve.P_256).keyID(kids + "-ec").generate();
         } catch (JOSEException e) {
             throw new AssertionError(e);
         }

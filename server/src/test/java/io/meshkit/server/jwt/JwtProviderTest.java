@@ -59,7 +59,7 @@ class JwtProviderTest {
     private static final long SKEW_MS = 30_000;
     private static final int BYTES_MAX = 4_096;
     private static final Issuer ISSUER = new Issuer(AUDIENCE, "k1", Issuer.NOW_MS);
-    private static final Issuer STRANGER = new Issuer(AUDIENCE, "k1", Issuer.NOW_MS);
+    private static final Issuer STRANGER = Issuer.stranger(AUDIENCE, "k1", Issuer.NOW_MS);
 
     private final AtomicLong nowMs = new AtomicLong(Issuer.NOW_MS);
     private final FakeReplica replica = new FakeReplica();

@@ -22,6 +22,7 @@ import io.meshkit.server.access.ReadAuthorizer;
 import io.meshkit.server.access.TestAccess;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.Binding;
@@ -73,6 +74,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /** {@code can-i} says what the RPC itself would do: by any bindings, under any policies, on any record. */
+@SampledTries
 class AccessReviewProperties {
     private static final long NOW_MS = 100_000;
     private static final MutationOptions TICKET =

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.watch.WatchFilter;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.LabelPeerRequest;
@@ -37,6 +38,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
 /** Whatever happens, a watcher's changes are the audit history, filtered: in order, once, without a gap. */
+@SampledTries
 class WatchHubProperties {
     private static final List<Message> FILTERS = List.of(
             WatchRequest.getDefaultInstance(),

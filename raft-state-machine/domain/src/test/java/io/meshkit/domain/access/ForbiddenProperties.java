@@ -14,6 +14,7 @@ import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.Binding;
@@ -73,6 +74,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
 /** Rights come first: a caller without access gets the same answer from a full registry as from an empty one. */
+@SampledTries
 class ForbiddenProperties {
     /** Of bindings that cover nothing there is. */
     private static final Caller OUTSIDER =

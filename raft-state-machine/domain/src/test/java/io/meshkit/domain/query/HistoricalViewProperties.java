@@ -17,6 +17,7 @@ import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchEventType;
 import io.meshkit.v1.WatchPeersRequest;
@@ -35,6 +36,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /** The past, made of the present and the journal, is what the past was. */
+@SampledTries
 class HistoricalViewProperties {
     private static final List<Table> SHOWN = List.of(Tables.RECORDS, Tables.INDEX, Tables.JOURNAL, Tables.HISTORY);
 

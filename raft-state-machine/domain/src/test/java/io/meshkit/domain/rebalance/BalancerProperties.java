@@ -3,6 +3,7 @@ package io.meshkit.domain.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.placement.Candidate;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePolicy;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 
 /** What every plan of the balancer must be: legal, enough, small, and always the same. */
+@SampledTries
 class BalancerProperties {
     private static final RebalancePolicy POLICY = RebalancePolicy.getDefaultInstance();
 

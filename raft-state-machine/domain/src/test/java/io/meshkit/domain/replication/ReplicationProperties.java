@@ -8,6 +8,7 @@ import io.meshkit.domain.Mutations;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.ReplicationPosition;
@@ -23,6 +24,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /** Three regions under any order of writes, steps, cuts, promotions and rejoins. */
+@SampledTries
 class ReplicationProperties {
     private static final List<String> REGIONS = List.of("eu", "us", "ap");
 

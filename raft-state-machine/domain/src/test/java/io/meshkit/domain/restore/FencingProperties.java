@@ -8,6 +8,7 @@ import io.meshkit.domain.Make;
 import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ReplicationScope;
@@ -24,6 +25,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /** However one registry takes the place of another, no fencing number is issued twice, and none falls. */
+@SampledTries
 class FencingProperties {
     enum Step {
         SAVE,

@@ -17,6 +17,7 @@ import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.members.MemberKind;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.AuditEntry;
@@ -69,6 +70,7 @@ class RecoverTest {
         return Mutations.lists(60);
     }
 
+    @SampledTries
     @Property(tries = 40, seed = "42", edgeCases = EdgeCasesMode.NONE)
     void backupAndSurvivor_giveTheSameState(@ForAll("mutations") List<Message> mutations) {
         Registry survivor = Mesh.quorum("lost");

@@ -7,6 +7,7 @@ import io.meshkit.domain.Backup;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Registry;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.LeaveReplicationRequest;
@@ -29,6 +30,7 @@ import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.BeforeTry;
 
 /** Fencing tokens and owner epochs only grow, in any order of recovery, promotion and rejoining of three regions. */
+@SampledTries
 class RegionFencingProperties {
     private static final List<String> REGIONS = List.of("eu", "us", "ap");
 

@@ -20,6 +20,7 @@ import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
+import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ApproveMutationRequest;
 import io.meshkit.v1.Binding;
@@ -72,6 +73,7 @@ class RestoreTest {
     }
 
     /** Records, indexes and counts fit each other, and the restored registry goes on like any other. */
+    @SampledTries
     @Property(tries = 60, seed = "24", edgeCases = EdgeCasesMode.NONE)
     void anyState_comesBack(
             @ForAll("mutations") List<Message> before,
