@@ -37,7 +37,7 @@ def list_tests(tests):
 def describe(project, plan):
     print("Chosen:")
     if plan.classes or plan.needs_full_build:
-        extent = "as in `mvn verify`" if plan.needs_full_build else f"for {len(plan.classes)} changed classes and users of them"
+        extent = "as in `mvn verify`" if plan.needs_full_build else f"on the changed classes and their users ({len(plan.classes)})"
         say(f"The compiler and the linters, {extent}")
     by_reason = defaultdict(list)
     for test, reason in plan.tests.items():
@@ -50,6 +50,8 @@ def describe(project, plan):
         say("Nothing, because no step of .ci/run reads these files")
 
     print("Left out:")
+    for omission in plan.omissions:
+        say(omission)
     rest = project.tests - plan.tests.keys()
     for kind, tests in [("Tests", [t for t in rest if t.is_unit_test]), ("Process tests", [t for t in rest if t.is_process_test])]:
         if tests:
@@ -68,7 +70,7 @@ def maven_command(plan):
         return None
     units = [test.name for test in sorted(plan.tests) if test.is_unit_test]
     processes = [test.name for test in sorted(plan.tests) if test.is_process_test]
-    command = ["mvn", "-B", "-ntp", "-q", "verify", "-pl", ",".join(sorted(modules)), "-am", "-Dit.tier=!nightly"]
+    command = ["mvn", "-B", "-ntp", "verify", "-pl", ",".join(sorted(modules)), "-am", "-Dit.tier=!nightly"]
     command += ["-Dsurefire.failIfNoSpecifiedTests=false", "-Dfailsafe.failIfNoSpecifiedTests=false"]
     command += [f"-Dtest={','.join(units) or 'None'}", f"-Dit.test={','.join(processes) or 'None'}"]
     if not plan.modules:
@@ -92,32 +94,47 @@ def remove_class_files(classes):
             file.unlink(missing_ok=True)
 
 
+def run_maven(command):
+    """Prints Maven's test results and problems, and returns true if it passed. As in .ci/run, a warning of the compiler fails it."""
+    has_warned = False
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace") as maven:
+        for line in maven.stdout:
+            has_warned |= re.match(r"\[WARNING] .*\.java:", line) is not None
+            if not line.startswith("[INFO]") or " -- in " in line:
+                print(line, end="", flush=True)
+    return maven.returncode == 0 and not has_warned
+
+
 def run(plan):
-    """Returns the name of the step that failed, or None."""
+    """Returns the result, which begins with FAILED or passed."""
     maven = maven_command(plan)
     if maven:
         if not plan.needs_full_build and not is_built():
             print("\n=== a first build of the checkout, without tests", flush=True)
             if subprocess.call(["mvn", "-B", "-ntp", "-q", "-Dquick", "-DskipTests", "-pl", "cli/tools", "-am", "package"]):
-                return "the build"
+                return "FAILED: the build"
         print("\n=== Maven", flush=True)
         began = str(int(time.time()))
         remove_class_files(plan.classes)
         try:
-            status = subprocess.call(maven)
+            has_passed = run_maven(maven)
         finally:
             # The next ordinary build then compiles these modules as a whole.
             if not plan.needs_full_build:
                 remove_class_files(plan.classes)
-        for report in ["slowest", "skipped", "failures" if status else "count"]:
+        for report in ["slowest", "skipped", "count" if has_passed else "failures"]:
             subprocess.call([".ci/checks/test-reports", report, began])
-        if status:
-            return "Maven"
+        if not has_passed:
+            return "FAILED: Maven; the reason is above"
+    result = "passed"
     for name in plan.checks:
         print(f"\n=== {name}", flush=True)
-        if subprocess.call(CHECKS[name][0], shell=True) not in [0, SKIPPED]:
-            return f".ci/checks/{name}"
-    return None
+        status = subprocess.call(CHECKS[name][0], shell=True)
+        if status == SKIPPED:
+            result += f", but .ci/checks/{name} was SKIPPED"
+        elif status:
+            return f"FAILED: .ci/checks/{name}"
+    return result
 
 
 def main():
@@ -142,21 +159,21 @@ def main():
         say("…")
 
     project = Project()
-    plan = choose(project, paths)
+    try:
+        plan = choose(project, paths)
+    except LookupError as error:
+        sys.exit(f".ci/changed: {error}")
     if plan.everything_because:
         print(f"Chosen: all of .ci/run, because {plan.everything_because}.", flush=True)
         if not arguments.dry_run:
             os.execvp("bash", ["bash", ".ci/run"])
         return 0
-    # This test reads what an annotation processor writes.
-    if not plan.needs_full_build:
-        plan.tests = {test: why for test, why in plan.tests.items() if test.simple_name != "NativeMetadataTest" or test.path in paths}
     describe(project, plan)
     if arguments.dry_run:
         return 0
-    failed = run(plan)
-    print(f"\n=== {f'FAILED: {failed},' if failed else 'passed'} after {time.monotonic() - began:.0f} s")
-    return 1 if failed else 0
+    result = run(plan)
+    print(f"\n=== {result} ({time.monotonic() - began:.0f} s)")
+    return 1 if result.startswith("FAILED") else 0
 
 
 if __name__ == "__main__":

@@ -102,7 +102,7 @@ class Project:
         found = {test for test in self.tests if test.simple_name in names}
         missing = set(names) - {test.simple_name for test in found}
         if missing:
-            raise LookupError(f"there is no test {', '.join(sorted(missing))}")
+            raise LookupError(f"the rules name the test {', '.join(sorted(missing))}, which is gone. Update .ci/changed.d/selection.py.")
         return found
 
     @cached_property

@@ -1,5 +1,6 @@
 """Chooses the tests and checks that concern a set of changed files."""
 
+import os
 import re
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
@@ -10,14 +11,14 @@ from project import text_of
 CHECKS = {
     "lint": (".ci/checks/lint", [".github/*"]),
     "changed": (".ci/checks/changed", [".ci/changed*"]),
-    "deploy": (".ci/checks/deploy", ["deploy/chaos/*", "deploy/kubernetes/*", "deploy/systemd/*"]),
+    "deploy": (".ci/checks/deploy", ["deploy/chaos/*", "deploy/kubernetes/*", "deploy/systemd/*", ".ci/release/kubernetes-manifests"]),
     "alerts": (".ci/checks/alerts check", ["deploy/observability/*", "docs/alerts.md"]),
     "smoke": (".ci/checks/smoke", ["samples/lakehouse-mesh.yaml", "cli/src/main/java/io/omnirelay/cli/Main.java", "cli/src/main/*/quorum/*"]),
-    "tour": (".ci/checks/tour", ["README.md", "docs/guides/tour.md", "samples/Worker.java", ".ci/checks/outside.sh"]),
+    "tour": (".ci/checks/tour", ["README.md", "docs/guides/tour.md", "samples/Worker.java", "samples/*.yaml", ".ci/checks/outside.sh"]),
     "config-guide": (".ci/checks/config-guide", ["docs/guides/managing-configuration.md", ".ci/checks/outside.sh"]),
     "packages": (
         "PACKAGES_FORMATS=tar PACKAGES_AOT=false .ci/checks/packages build archive",
-        ["deploy/packages/*", ".ci/checks/packages.d/*"],
+        ["deploy/packages/*", "deploy/chaos/*.yaml", ".ci/checks/packages.d/*"],
     ),
     "upgrade": (
         ".ci/checks/upgrade",
@@ -49,7 +50,10 @@ TESTS_OF_FILES = {
 }
 
 # Any step may depend on these.
-SHARED_FILES = [".mvn/*", ".ci/run", ".ci/checks/java-home.sh", "omnirelay", "api/src/testing/*", "cli/src/main/dist/*", "*/aot-readiness.txt"]
+SHARED_FILES = [
+    ".mvn/*", ".ci/run", ".ci/checks/java-home.sh", ".ci/checks/test-reports", "omnirelay", "api/src/testing/*", "cli/src/main/dist/*",
+    "*/aot-readiness.txt",
+]
 
 # Apart from the rules above, these concern only the nightly suite, a release, or nothing that runs.
 OTHER_KNOWN_FILES = [
@@ -82,6 +86,8 @@ class Plan:
     classes: set = field(default_factory=set)
     modules: set = field(default_factory=set)
     needs_full_build: bool = False
+    # What concerns the change but does not run, each with the reason.
+    omissions: list = field(default_factory=list)
 
     def add(self, tests, reason):
         for test in tests:
@@ -103,15 +109,23 @@ def choose(project, paths):
         elif module and path.startswith(f"{module}/src/"):
             choose_for_source(project, plan, module, path)
         else:
-            return Plan(everything_because=f"no rule says what depends on {path}")
+            return Plan(everything_because=f"no rule says what depends on {path}. If it is not part of the change, move it away")
+        if not os.path.exists(path):
+            plan.add(project.tests_named("DocsTest"), "a page may link to a file that is gone")
+            plan.checks.setdefault("changed", path)
         for pattern, names in TESTS_OF_FILES.items():
             if fnmatchcase(path, pattern):
-                plan.add(project.tests_named(*names), f"they concern {pattern}")
+                plan.add(project.tests_named(*names), f"they check the files that match {pattern}")
         for name, (_, patterns) in CHECKS.items():
             if matches(path, [f".ci/checks/{name}", *patterns]):
                 plan.checks.setdefault(name, path)
         if re.search(r"(?m)^#!.*[/ ](ba)?sh$|^# shellcheck shell=", text_of(path)) and not path.endswith((".java", ".md")):
             plan.checks.setdefault("lint", path)
+    # This test compares the commands with what an annotation processor wrote, which a partial build does not update.
+    if not plan.needs_full_build and any(path.startswith("cli/src/main/java/") for path in paths):
+        for test in project.tests_named("NativeMetadataTest"):
+            if plan.tests.pop(test, None):
+                plan.omissions.append(f"{test.simple_name}, because it needs a full build")
     return plan
 
 
@@ -123,6 +137,8 @@ def choose_for_source(project, plan, module, path):
     # Generated code, and the defaults of a package such as @NullMarked, concern classes that do not name the file.
     plan.needs_full_build |= path.endswith((".proto", "-info.java")) or module in MODULES_WITH_GENERATED_FILES
 
+    if java and java.is_nightly:
+        plan.omissions.append(f"{java.simple_name}, because it is a nightly test. Run it with -Dit.test, as in docs/internals/testing.md")
     if java and java.scope == "test":
         plan.add(tests_that_use(project, {java}, follow_all=True), "they changed, or use a test class that did")
         return
@@ -165,7 +181,9 @@ def tests_of(project, modules):
 
 def readers_of(project, path):
     """Returns the tests that name a file, directly or in a helper."""
-    name = re.compile(f'["/]{re.escape(path)}"|"{re.escape(path.rpartition("/")[2])}"\\)')
+    file = path.rpartition("/")[2]
+    is_unique = sum(other.endswith(f"/{file}") for other in project.files) <= 1
+    name = re.compile(f'["/]{re.escape(path)}"' + (f'|"{re.escape(file)}"\\)' if is_unique else ""))
     return tests_that_use(project, {java for java in project.classes if java.scope == "test" and name.search(java.text)})
 
 

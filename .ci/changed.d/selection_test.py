@@ -37,7 +37,7 @@ class SelectionTest(unittest.TestCase):
 
     def test_a_class_of_the_sdk_gets_its_users_tests_in_other_modules(self):
         chosen = tests_for(path_of("LeaderLoop"))
-        self.assertLessEqual({"LeaderLoopTest", "MeshKitClientTest", "BackgroundTaskTest"}, chosen)
+        self.assertLessEqual({"LeaderLoopTest", "MeshKitClientTest", "ApplicationTest"}, chosen)
         self.assertNotIn("ServingTest", chosen)
 
     def test_a_class_that_most_code_uses_gets_all_dependants(self):
@@ -61,6 +61,13 @@ class SelectionTest(unittest.TestCase):
     def test_a_deleted_class_is_still_a_change(self):
         plan = choose(PROJECT, ["server/src/main/java/io/meshkit/server/Deleted.java"])
         self.assertIn("ServingTest", {test.simple_name for test in plan.tests})
+
+    def test_a_file_that_is_gone_may_break_a_link_or_a_rule(self):
+        plan = choose(PROJECT, [".ci/nightly.d/gone.sh"])
+        self.assertEqual(({"DocsTest"}, {"changed"}), ({test.simple_name for test in plan.tests}, set(plan.checks)))
+
+    def test_a_changed_nightly_test_is_named_as_left_out(self):
+        self.assertIn("FlippedByteIT", choose(PROJECT, [path_of("FlippedByteIT")]).omissions[0])
 
     def test_generated_code_needs_a_full_build(self):
         self.assertTrue(choose(PROJECT, ["api/src/main/proto/meshkit/v1/log.proto"]).needs_full_build)

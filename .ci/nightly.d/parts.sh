@@ -7,8 +7,10 @@ size() { if [ -z "$short" ]; then echo "$1"; else echo "$2"; fi; }
 
 # some CHOICE…: prints all choices. A short run gets one, which the seed chooses, so that successive runs cover them all.
 some() {
-    local choices=("$@")
-    [ -z "$short" ] || choices=("${choices[seed % $#]}")
+    local choices=("$@") hash
+    # With the seed alone, two lists of the same length would always give the same pairs.
+    hash=$(cksum <<<"$seed $*")
+    [ -z "$short" ] || choices=("${choices[${hash%% *} / 256 % $#]}")
     [ -z "$short" ] || echo "chose ${choices[0]} from: $*" >&2
     echo "${choices[*]}"
 }
@@ -27,13 +29,14 @@ schedules=${NIGHTLY_SCHEDULES:-$(size 100000 500)}
 # Time allowed in addition to a run's load: start, warm-up, healing faults, recovery and checking, on a busy machine.
 spare_s=1200
 
-# checks NAME…: runs these scripts of .ci/checks. A failure outweighs a check that is skipped or has no verdict.
+# worse STATUS: keeps the worse of that exit code and $worst. A failure outweighs a check that is skipped or has no verdict.
+worse() { [[ ! $worst =~ ^(0|2|77)$ ]] || worst=$1; }
+
+# checks NAME…: runs these scripts of .ci/checks.
 checks() {
-    local check status worst=0
+    local check worst=0
     for check; do
-        status=0
-        within "$spare_s" ".ci/checks/$check" || status=$?
-        [[ $status -eq 0 || ! $worst =~ ^(0|2|77)$ ]] || worst=$status
+        within "$spare_s" ".ci/checks/$check" || worse $?
     done
     return "$worst"
 }
@@ -129,14 +132,14 @@ client() {
 }
 
 regions() {
-    local status=0
+    local worst=0
     within $((regions_s * 2 + spare_s)) ./omnirelay jepsen run --workload mirror \
         --nemesis "$(size failover,failover:kill,region:kill,region:pause,link:one-way,link:cut failover,link:cut)" \
-        --time-limit "$regions_s" --rate "$(size 300 50)" --seed "$seed" --out "$out/regions" || status=$?
+        --time-limit "$regions_s" --rate "$(size 300 50)" --seed "$seed" --out "$out/regions" || worse $?
     # The lag is read in whole seconds, and may be off by 5 %.
     REGIONS_RECORDS=${REGIONS_RECORDS:-$(size 1000000 5000)} REGIONS_CUT_SECONDS=${REGIONS_CUT_SECONDS:-$(size 600 45)} \
-        within $((2 * spare_s)) bash .ci/checks/regions || status=$?
-    return "$status"
+        within $((2 * spare_s)) bash .ci/checks/regions || worse $?
+    return "$worst"
 }
 
 scenarios() {
