@@ -24,6 +24,12 @@ def changed_paths(commit):
     return sorted({*git("diff", "--name-only", "--no-renames", commit, "--"), *git("ls-files", "--others", "--exclude-standard")})
 
 
+def diff_of(commit, path):
+    """Returns the changed lines of a file, with a few lines around them."""
+    diff = subprocess.run(["git", "diff", commit, "--", path], stdout=subprocess.PIPE, text=True, errors="replace").stdout
+    return diff.partition("@@")[2]
+
+
 def say(line):
     print(textwrap.fill(line, 140, initial_indent="  ", subsequent_indent="      ", break_on_hyphens=False, break_long_words=False))
 
@@ -52,7 +58,10 @@ def describe(project, plan):
     print("Left out:")
     for omission in plan.omissions:
         say(omission)
-    rest = project.tests - plan.tests.keys()
+    related = plan.related_tests - plan.tests.keys()
+    if related:
+        say(f"To save time, although they use the changed code too: {', '.join(sorted(test.simple_name for test in related))}")
+    rest = project.tests - plan.tests.keys() - related
     for kind, tests in [("Tests", [t for t in rest if t.is_unit_test]), ("Process tests", [t for t in rest if t.is_process_test])]:
         if tests:
             say(f"{kind}: {list_tests(tests)}")
@@ -122,10 +131,10 @@ def run(plan):
             # The next ordinary build then compiles these modules as a whole.
             if not plan.needs_full_build:
                 remove_class_files(plan.classes)
-        for report in ["slowest", "skipped", "count" if has_passed else "failures"]:
-            subprocess.call([".ci/checks/test-reports", report, began])
         if not has_passed:
             return "FAILED: Maven; the reason is above"
+        for report in ["skipped", "count"]:
+            subprocess.call([".ci/checks/test-reports", report, began])
     result = "passed"
     for name in plan.checks:
         print(f"\n=== {name}", flush=True)
@@ -160,7 +169,7 @@ def main():
 
     project = Project()
     try:
-        plan = choose(project, paths)
+        plan = choose(project, paths, lambda path: diff_of(commit, path))
     except LookupError as error:
         sys.exit(f".ci/changed: {error}")
     if plan.everything_because:

@@ -86,6 +86,8 @@ class Plan:
     classes: set = field(default_factory=set)
     modules: set = field(default_factory=set)
     needs_full_build: bool = False
+    # Those of these tests that are not chosen were left out only to save time.
+    related_tests: set = field(default_factory=set)
     # What concerns the change but does not run, each with the reason.
     omissions: list = field(default_factory=list)
 
@@ -98,7 +100,8 @@ def matches(path, patterns):
     return any(fnmatchcase(path, pattern) for pattern in patterns)
 
 
-def choose(project, paths):
+def choose(project, paths, diff_of=lambda path: ""):
+    """Returns the plan for the changed files. diff_of returns the changed lines of a file."""
     plan = Plan()
     for path in sorted(paths):
         module = project.module_of(path)
@@ -107,7 +110,7 @@ def choose(project, paths):
         if matches(path, OTHER_KNOWN_FILES) and not path.startswith((f"{module}/src/main/", f"{module}/src/test/java/")):
             plan.add(readers_of(project, path), "they read a changed file")
         elif module and path.startswith(f"{module}/src/"):
-            choose_for_source(project, plan, module, path)
+            choose_for_source(project, plan, module, path, diff_of)
         else:
             return Plan(everything_because=f"no rule says what depends on {path}. If it is not part of the change, move it away")
         if not os.path.exists(path):
@@ -129,7 +132,7 @@ def choose(project, paths):
     return plan
 
 
-def choose_for_source(project, plan, module, path):
+def choose_for_source(project, plan, module, path, diff_of):
     plan.modules.add(module)
     java = project.class_at(path)
     if java:
@@ -150,9 +153,11 @@ def choose_for_source(project, plan, module, path):
     users, typing = tests_that_use(project, related), tests_of_commands(project, related)
     specific = users | typing
     if module in NARROWED_MODULES and specific:
+        ranked = by_relevance(java, diff_of(path), specific)
         specific = {test for test in users if test.is_unit_test}
-        specific.update(by_relevance(java, (test for test in typing if test.is_unit_test))[:COMMAND_TESTS_MAX])
-        specific.update(by_relevance(java, (test for test in users | typing if test.is_process_test))[:PROCESS_TESTS_MAX])
+        specific.update([test for test in ranked if test in typing and test.is_unit_test][:COMMAND_TESTS_MAX])
+        specific.update([test for test in ranked if test.is_process_test][:PROCESS_TESTS_MAX])
+        plan.related_tests.update(ranked)
         plan.add(specific, "they use a changed class or command, or a class that uses it")
         if module == "cli":
             plan.add(project.tests_named("CommandTreeTest", "DocsTest", "OptionNamesTest", "VerbCoverageTest"), "they check every command")
@@ -167,11 +172,19 @@ def choose_for_source(project, plan, module, path):
     plan.add(specific, "they use a changed class or command, or a class that uses it")
 
 
-def by_relevance(java, tests):
-    """Sorts tests by the share of their text that has the words of the class's name and its package's, the largest first."""
-    words = {word.lower() for word in re.findall(r"[A-Z][a-z]+|^[a-z]+", java.package.rpartition("/")[2] + java.simple_name)}
-    words -= {"cli", "client", "command", "mesh"}
-    return sorted(tests, key=lambda test: (-sum(test.text.lower().count(word) for word in words) / len(test.text), test))
+def words_of(code):
+    return {word.lower() for word in re.findall(r"[A-Z]?[a-z]{3,}", code)} - {"cli", "client", "command", "mesh", "test"}
+
+
+def by_relevance(java, diff, tests):
+    """Sorts tests: first those whose name has a word of the changed lines, and then by how much they mention the class."""
+    changed, named = words_of(diff), words_of(java.package.rpartition("/")[2] + java.simple_name)
+
+    def rank(test):
+        mentions = sum(test.text.lower().count(word) for word in named)
+        return not words_of(test.simple_name) & changed, -mentions / len(test.text), test
+
+    return sorted(tests, key=rank)
 
 
 def tests_of(project, modules):

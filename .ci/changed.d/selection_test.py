@@ -35,6 +35,11 @@ class SelectionTest(unittest.TestCase):
         self.assertFalse({"LinksTest", "YamlTreeProperties"} & chosen)
         self.assertLessEqual(len([name for name in chosen if name.endswith("IT")]), selection.PROCESS_TESTS_MAX + 1)
 
+    def test_the_changed_lines_decide_between_the_tests_of_a_large_command(self):
+        plan = choose(PROJECT, [path_of("PeersCommand")], lambda path: "+ return drainOne(peer);")
+        self.assertIn("DrainCommandTest", {test.simple_name for test in plan.tests})
+        self.assertTrue(plan.related_tests - plan.tests.keys())
+
     def test_a_class_of_the_sdk_gets_its_users_tests_in_other_modules(self):
         chosen = tests_for(path_of("LeaderLoop"))
         self.assertLessEqual({"LeaderLoopTest", "MeshKitClientTest", "ApplicationTest"}, chosen)

@@ -57,7 +57,7 @@ class DocsTest {
                 dead.add(link);
             }
         }
-        assertThat(dead).isEmpty();
+        assertThat(dead).as("dead links in %s", page).isEmpty();
     }
 
     /** Error messages, units and dashboards of the releases name these pages. */
