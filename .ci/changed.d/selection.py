@@ -195,7 +195,8 @@ def tests_of(project, modules):
 def readers_of(project, path):
     """Returns the tests that name a file, directly or in a helper."""
     file = path.rpartition("/")[2]
-    is_unique = sum(other.endswith(f"/{file}") for other in project.files) <= 1
+    # A name without an extension, such as nightly, is also an ordinary word.
+    is_unique = "." in file and sum(other.endswith(f"/{file}") for other in project.files) <= 1
     name = re.compile(f'["/]{re.escape(path)}"' + (f'|"{re.escape(file)}"\\)' if is_unique else ""))
     return tests_that_use(project, {java for java in project.classes if java.scope == "test" and name.search(java.text)})
 

@@ -80,6 +80,7 @@ class SelectionTest(unittest.TestCase):
 
     def test_a_script_is_linted_and_run(self):
         self.assertEqual({"lint", "smoke"}, set(choose(PROJECT, [".ci/checks/smoke"]).checks))
+        self.assertEqual(set(), tests_for(".ci/nightly"))
 
     def test_shared_and_unknown_files_get_everything(self):
         for path in ["pom.xml", "server/pom.xml", ".mvn/jvm.config", "omnirelay", ".ci/run", "new-file", "server/envoy-classes.txt"]:
