@@ -141,8 +141,9 @@ class ClockJumpTest {
         assertThat(repair(ADMIN_TOKEN, RepairClockRequest.newBuilder()).getUnreachableList())
                 .isEmpty();
         assertThat(write(ADMIN_TOKEN)).isGreaterThan(ahead.minusHours(1));
+        // A follower applies the repair a little after the leader.
         for (String node : quorum.nodes()) {
-            assertThat(warnings(node)).isEmpty();
+            Await.until(() -> warnings(node).isEmpty());
         }
     }
 
