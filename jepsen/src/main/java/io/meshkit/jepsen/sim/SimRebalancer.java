@@ -12,7 +12,6 @@ import io.meshkit.v1.MoveShardsRequest;
  * the real planning code decides what to move. Not thread-safe.
  */
 final class SimRebalancer {
-    private static final String PRINCIPAL = "meshkit:rebalancer";
     private static final long DEADLINE_MS = 5_000;
 
     private final SimNode node;
@@ -49,7 +48,7 @@ final class SimRebalancer {
                     : proposal;
             var unused = node.propose(
                     Commands.withRequestId(
-                            Commands.wrapAsSystem(request, PRINCIPAL),
+                            Commands.wrapAsSystem(request, Rebalancing.PRINCIPAL),
                             "rebalancer-" + node.id + "-" + term + "-" + ++requestCount),
                     DEADLINE_MS);
         }

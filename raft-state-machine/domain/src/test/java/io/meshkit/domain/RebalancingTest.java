@@ -176,39 +176,6 @@ class RebalancingTest {
     }
 
     @Test
-    void workerInACrashLoopGetsShardsOnlyAtTheNormalPace() {
-        fleet.shards(16).start("a").settleFor(WHILE);
-        fleet.start("b1").settleFor(3_000);
-        assertThat(fleet.owned()).containsEntry("b1", 8);
-
-        fleet.start("b2").die("b1");
-        fleet.settleFor(20_000);
-        assertThat(fleet.owned()).containsOnlyKeys("a");
-        fleet.settleFor(20_000);
-        assertThat(fleet.owned()).containsEntry("b2", 1);
-
-        fleet.die("b2");
-        fleet.settleFor(5 * WHILE).start("c").settleFor(3_000);
-        assertThat(fleet.owned()).containsEntry("c", 8);
-    }
-
-    @Test
-    void workerThatKeepsRestartingUnderItsIdLosesItsPriorityAtTheSecondRestart() {
-        fleet.shards(16).start("a").settleFor(WHILE);
-        for (int start = 0; start < 2; start++) {
-            fleet.start("b").settleFor(3_000);
-            assertThat(fleet.owned()).containsEntry("b", 8);
-            fleet.die("b");
-            fleet.settle();
-        }
-
-        fleet.start("b").settleFor(20_000);
-        assertThat(fleet.owned()).containsOnlyKeys("a");
-        fleet.settleFor(20_000);
-        assertThat(fleet.owned()).containsEntry("b", 1);
-    }
-
-    @Test
     void handoverThatOutlastsTheMoveTimeoutFailsTheNamespace() {
         fleet.shards(16).start("a", "b").settleFor(WHILE);
         fleet.processes.get("b").stuck = true;
@@ -425,8 +392,6 @@ class RebalancingTest {
         fleet.start("c").settleFor(WHILE);
         // Everything of a goes to c.
         fleet.die("a");
-        fleet.settle();
-        assertThat(fleet.owned()).containsEntry("b", 20).containsEntry("c", 20);
         approve(onlyPlan().getId());
         fleet.settle();
         assertThat(fleet.owned()).containsEntry("b", 20).containsEntry("c", 20);

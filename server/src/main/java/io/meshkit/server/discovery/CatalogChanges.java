@@ -40,7 +40,8 @@ final class CatalogChanges {
                         || !change.getBefore()
                                 .getShard()
                                 .getHolder()
-                                .equals(change.getAfter().getShard().getHolder())) {
+                                .getNodeId()
+                                .equals(change.getAfter().getShard().getHolder().getNodeId())) {
                     namespaces.add(ShardKind.SHARD.namespace(change.getName()));
                 }
             }

@@ -2,6 +2,7 @@ package io.meshkit.server.rebalance;
 
 import io.meshkit.domain.Applied;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.Cluster;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.Shard;
@@ -10,7 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the namespaces and peers whose changes may require shards to move, and wakes up the {@link Rebalancer}.
+ * Collects the namespaces, peers and clusters whose changes may require shards to move, and wakes up the {@link Rebalancer}.
  * Irrelevant changes, such as those of a shard's values or a peer's health, are ignored. The apply thread adds changes,
  * and the rebalancer's thread consumes them.
  */
@@ -18,6 +19,7 @@ final class RebalanceTriggers {
     private Set<String> namespaces = new TreeSet<>();
     private Set<String> peers = new TreeSet<>();
     private boolean everythingChanged = true;
+    private boolean clustersChanged;
     private boolean closed;
 
     /**
@@ -25,7 +27,7 @@ final class RebalanceTriggers {
      *
      * @param everythingChanged whether anything may have changed
      */
-    record ChangeSet(boolean everythingChanged, Set<String> namespaces, Set<String> peers) {}
+    record ChangeSet(boolean everythingChanged, boolean clustersChanged, Set<String> namespaces, Set<String> peers) {}
 
     void onApplied(Applied applied) {
         if (applied.concernsRegions()) {
@@ -55,6 +57,12 @@ final class RebalanceTriggers {
                     recordChange(name, true);
                 }
             }
+            case "cluster" -> {
+                if (affectsPlacement(
+                        change.getBefore().getCluster(), change.getAfter().getCluster())) {
+                    markClustersChanged();
+                }
+            }
             default -> {
                 // Other kinds do not affect shard placement.
             }
@@ -65,7 +73,8 @@ final class RebalanceTriggers {
         return before.getOwnerEpoch() != after.getOwnerEpoch()
                 || before.getStatus() != after.getStatus()
                 || before.getCapacityHint() != after.getCapacityHint()
-                || before.hasHolder() != after.hasHolder()
+                || !before.getHolder().equals(after.getHolder())
+                || !before.getLastFailure().equals(after.getLastFailure())
                 || !before.getLeaderId().equals(after.getLeaderId())
                 || !before.getMeta().getLabelsMap().equals(after.getMeta().getLabelsMap());
     }
@@ -75,10 +84,24 @@ final class RebalanceTriggers {
                 || before.getAdminState() != after.getAdminState()
                 || before.getHandsOver() != after.getHandsOver()
                 || before.getQuarantined() != after.getQuarantined()
+                || before.getLease().getId() != after.getLease().getId()
+                || !before.getClusterId().equals(after.getClusterId())
                 || !before.getZone().equals(after.getZone())
                 || !before.getRegion().equals(after.getRegion())
                 || !before.getRole().equals(after.getRole())
                 || !before.getMeta().getLabelsMap().equals(after.getMeta().getLabelsMap());
+    }
+
+    private static boolean affectsPlacement(Cluster before, Cluster after) {
+        return !before.toBuilder()
+                .clearMeta()
+                .build()
+                .equals(after.toBuilder().clearMeta().build());
+    }
+
+    private synchronized void markClustersChanged() {
+        clustersChanged = true;
+        notifyAll();
     }
 
     /** Records a changed peer id if {@code isPeer} is true, and otherwise a changed namespace. */
@@ -105,7 +128,7 @@ final class RebalanceTriggers {
      */
     synchronized @Nullable ChangeSet await(long timeoutMs) throws InterruptedException {
         long endNanos = System.nanoTime() + timeoutMs * 1_000_000;
-        while (!closed && !everythingChanged && namespaces.isEmpty() && peers.isEmpty()) {
+        while (!closed && !everythingChanged && !clustersChanged && namespaces.isEmpty() && peers.isEmpty()) {
             long remainingMs = (endNanos - System.nanoTime()) / 1_000_000;
             if (remainingMs <= 0) {
                 break;
@@ -115,7 +138,8 @@ final class RebalanceTriggers {
         if (closed) {
             return null;
         }
-        ChangeSet changeSet = new ChangeSet(everythingChanged, namespaces, peers);
+        ChangeSet changeSet = new ChangeSet(everythingChanged, clustersChanged, namespaces, peers);
+        clustersChanged = false;
         everythingChanged = false;
         namespaces = new TreeSet<>();
         peers = new TreeSet<>();

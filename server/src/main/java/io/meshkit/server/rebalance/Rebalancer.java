@@ -47,7 +47,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Rebalancer implements ApplyListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
-    private static final String PRINCIPAL = "meshkit:rebalancer";
     private static final long PROPOSAL_TIMEOUT_MS = 10_000;
     private static final long IDLE_WAIT_MS = 1_000;
     /** How often a namespace is examined without a triggering change, because peer health may have changed. */
@@ -198,7 +197,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
             metrics.clearStatus();
             peers = DepartingPeers.all(view);
         }
-        if (!peers.isEmpty() || everythingChanged) {
+        if (!peers.isEmpty() || changeSet.clustersChanged() || everythingChanged) {
             Namespaces.withPolicyOrPlans(view).forEach(this::scheduleNow);
         }
         for (String peer : peers) {
@@ -268,7 +267,8 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
                 Waits.awaitAccepted(inFlight.remove(), Deadline.inMs(PROPOSAL_TIMEOUT_MS));
             }
             inFlight.add(replica.propose(
-                    Commands.withRequestId(Commands.wrapAsSystem(request, PRINCIPAL), RequestIds.next("rebalancer")),
+                    Commands.withRequestId(
+                            Commands.wrapAsSystem(request, Rebalancing.PRINCIPAL), RequestIds.next("rebalancer")),
                     PROPOSAL_TIMEOUT_MS));
         }
         while (!inFlight.isEmpty()) {

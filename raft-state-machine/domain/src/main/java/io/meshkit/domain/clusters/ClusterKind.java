@@ -119,4 +119,9 @@ public final class ClusterKind extends AbstractRecordKind<Cluster> {
     public long countMax(DomainLimits limits) {
         return limits.clustersMax();
     }
+
+    /** Returns true if a cluster in this state gets neither calls nor shards. */
+    public static boolean isOutOfService(ClusterState state) {
+        return state == ClusterState.CLUSTER_STATE_DRAINING || state == ClusterState.CLUSTER_STATE_MAINTENANCE;
+    }
 }

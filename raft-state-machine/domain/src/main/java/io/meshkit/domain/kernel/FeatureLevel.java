@@ -115,8 +115,14 @@ public final class FeatureLevel {
     /** Regions that share credentials learn which workload CAs the others have retired. */
     public static final int SHARED_RETIREMENTS = 5;
 
+    /**
+     * Workers report the state of their shards, and the registry records failed starts and crashes. A shard's owner
+     * depends on those, and on the state of the peer's cluster.
+     */
+    public static final int SHARD_REPORTS = 6;
+
     /** The highest level that this version supports. Levels 1 to 5 are released and must not change. */
-    public static final int NEWEST = 5;
+    public static final int NEWEST = 6;
 
     private FeatureLevel() {}
 

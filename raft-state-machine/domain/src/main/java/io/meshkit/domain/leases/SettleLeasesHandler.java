@@ -21,6 +21,7 @@ import io.meshkit.domain.usage.StorageCharges;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.workers.WorkerHandlers;
 import io.meshkit.storage.StorageException;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeaseRow;
@@ -129,7 +130,9 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
                             .add(lease.getId());
                 } else if (lease.getKind().equals(WORKER.name())) {
                     RecordRef<Worker> ref = WORKER.ref(lease.getName());
-                    context.remove(ref, requireRecord(context, WORKER, ref));
+                    Worker worker = requireRecord(context, WORKER, ref);
+                    WorkerHandlers.recordDeparture(context, worker, 0);
+                    context.remove(ref, worker);
                 } else if (lease.getSuspect() || !getsGracePeriod(context, lease)) {
                     setPeerStatus(context, lease, PeerStatus.PEER_STATUS_LEFT);
                 } else {

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +35,23 @@ final class Balancer {
     private final ShardDistribution distribution;
     private final PlacementPreferences preferences;
     private final double[] scorerWeights;
+    private final boolean hasNodesOnProbation;
     private final double tolerance;
+    /** Counts the shards that a node owns in all namespaces. */
+    private final ToIntFunction<String> allShards;
 
     /** A target node for a shard, with its score. */
     private record Choice(ShardLoad shard, int nodeIndex, double score) {}
 
-    Balancer(ShardDistribution distribution, PlacementPreferences preferences, RebalancePolicy policy) {
+    Balancer(
+            ShardDistribution distribution,
+            PlacementPreferences preferences,
+            RebalancePolicy policy,
+            ToIntFunction<String> allShards) {
+        this.allShards = allShards;
         this.distribution = distribution;
         this.preferences = preferences;
+        this.hasNodesOnProbation = distribution.nodes().stream().anyMatch(Node::isOnProbation);
         this.tolerance = EffectivePolicy.of(policy).tolerance();
         this.scorerWeights = PlacementRules.SCORERS.stream()
                 .mapToDouble(scorer -> policy.getScorerWeightsOrDefault(scorer.id(), scorer.weight()))
@@ -57,46 +69,129 @@ final class Balancer {
      */
     @Nullable
     Node assign(ShardLoad shard) {
-        return assign(shard, List.of());
+        return place(bestTarget(shard, -1, Double.MAX_VALUE));
     }
 
-    /** Like {@link #assign(ShardLoad)}, but chooses among the given nodes if one of them can accept the shard. */
+    /** Like {@link #assign(ShardLoad)}, but chooses among the given nodes, even if they are on probation. */
     @Nullable
-    Node assign(ShardLoad shard, Collection<String> firstChoiceIds) {
-        TreeSet<Integer> firstChoices = new TreeSet<>();
-        firstChoiceIds.forEach(id -> addIfAccepting(firstChoices, id));
-        Choice best = bestTarget(shard, firstChoices, -1, Double.MAX_VALUE);
-        if (best == null) {
-            best = bestTarget(shard, -1, Double.MAX_VALUE);
-        }
-        if (best == null) {
+    Node assign(ShardLoad shard, Collection<String> nodeIds) {
+        List<Integer> targets =
+                nodeIds.stream().map(distribution::indexOf).sorted().toList();
+        return place(bestTarget(shard, targets, -1, Double.MAX_VALUE));
+    }
+
+    private @Nullable Node place(@Nullable Choice choice) {
+        if (choice == null) {
             return null;
         }
-        distribution.add(shard, best.nodeIndex());
-        return distribution.nodes().get(best.nodeIndex());
+        distribution.add(choice.shard(), choice.nodeIndex());
+        return distribution.nodes().get(choice.nodeIndex());
     }
 
-    /** Returns true if the imbalance exceeds the tolerance and some move would reduce it. */
+    /** Returns true if the imbalance exceeds the tolerance and some move would reduce it, or shards are crowded. */
     boolean isUneven() {
-        return imbalanceExceeds(tolerance) && nextMove(new TreeSet<>()) != null;
+        return (imbalanceExceeds(tolerance) && nextMove(new TreeSet<>()) != null) || nextSpreadingMove() != null;
+    }
+
+    /**
+     * Moves one served shard to a node on probation, or returns null.
+     *
+     * @param failedShardId a shard that the node has failed to start, which may be the shard's fault
+     * @param evenIfLoaded false to make the move only if it evens out the load
+     */
+    @Nullable
+    RebalanceMove trialMove(String nodeId, String failedShardId, boolean evenIfLoaded) {
+        List<Integer> target = List.of(distribution.indexOf(nodeId));
+        for (int sourceIndex : List.copyOf(distribution.nodesByLoad().descendingSet())) {
+            double loadLimit = evenIfLoaded ? Double.MAX_VALUE : distribution.relativeLoad(sourceIndex);
+            for (ShardLoad shard : shardsToMove(sourceIndex)) {
+                Choice choice = shard.isServed() && !shard.id().equals(failedShardId)
+                        ? bestTarget(shard, target, sourceIndex, loadLimit)
+                        : null;
+                if (choice != null) {
+                    return applyMove(choice, sourceIndex, "the worker has to prove itself with one shard");
+                }
+            }
+        }
+        return null;
     }
 
     /** Returns up to {@code movesMax} moves that fix constraint violations and even out the load. */
     List<RebalanceMove> balance(int movesMax) {
         List<RebalanceMove> moves = new ArrayList<>();
         fixViolations(moves, movesMax);
-        if (!imbalanceExceeds(tolerance)) {
-            return moves;
+        if (imbalanceExceeds(tolerance)) {
+            TreeSet<Integer> stuckNodes = new TreeSet<>();
+            addMoves(
+                    moves,
+                    movesMax,
+                    () -> imbalanceExceeds(tolerance / 2) ? nextMove(stuckNodes) : null,
+                    "the owner has more than its share");
         }
-        TreeSet<Integer> stuckNodes = new TreeSet<>();
-        while (moves.size() < movesMax && imbalanceExceeds(tolerance / 2)) {
-            Choice next = nextMove(stuckNodes);
-            if (next == null) {
-                break;
-            }
-            moves.add(applyMove(next, distribution.indexOf(next.shard().owner()), "the owner has more than its share"));
-        }
+        addMoves(moves, movesMax, this::nextSpreadingMove, "the owner or its zone has more shards than others");
         return moves;
+    }
+
+    private void addMoves(List<RebalanceMove> moves, int movesMax, Supplier<@Nullable Choice> choices, String reason) {
+        while (moves.size() < movesMax) {
+            Choice next = choices.get();
+            if (next == null) {
+                return;
+            }
+            moves.add(applyMove(next, distribution.indexOf(next.shard().owner()), reason));
+        }
+    }
+
+    /**
+     * A namespace with fewer shards than nodes is even wherever they are, but many such namespaces can crowd the nodes
+     * that started first. Returns a move to one of the first nodes in this namespace's own order, or null. Shards never
+     * move away from those nodes for this reason, so the moves end.
+     */
+    private @Nullable Choice nextSpreadingMove() {
+        int shardCount = distribution.totalCount();
+        if (shardCount >= distribution.nodesByLoad().size()) {
+            return null;
+        }
+        List<Integer> targets = distribution.nodesByLoad().stream()
+                .filter(index -> distribution.nodes().get(index).isTarget())
+                .sorted()
+                .toList();
+        int firstCount = Math.min(shardCount, targets.size());
+        List<Integer> idle = targets.subList(0, firstCount).stream()
+                .filter(index -> distribution.count(index) == 0)
+                .toList();
+        for (int source : targets.subList(firstCount, targets.size())) {
+            for (ShardLoad shard : shardsToMove(source)) {
+                Choice choice = idle.stream()
+                        .filter(target -> isLessCrowded(target, source))
+                        .map(target -> ifNotWorse(shard, source, target))
+                        .flatMap(Optional::stream)
+                        .findFirst()
+                        .orElse(null);
+                if (choice != null) {
+                    return choice;
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean isLessCrowded(int target, int source) {
+        Node from = distribution.nodes().get(source);
+        Node to = distribution.nodes().get(target);
+        int zoneSurplus = distribution.countInZone(source) - distribution.countInZone(target);
+        boolean keepsZonesEven =
+                zoneSurplus > 0 || from.candidate().zone().equals(to.candidate().zone());
+        return zoneSurplus >= 2
+                || (keepsZonesEven && allShards.applyAsInt(from.id()) - allShards.applyAsInt(to.id()) >= 2);
+    }
+
+    private Optional<Choice> ifNotWorse(ShardLoad shard, int source, int target) {
+        distribution.remove(shard, source);
+        double score = score(shard, target);
+        boolean isNotWorse = score >= score(shard, source) && violatedConstraint(shard, target) == null;
+        distribution.add(shard, source);
+        return isNotWorse ? Optional.of(new Choice(shard, target, score)) : Optional.empty();
     }
 
     /** Moves shards that violate a constraint, for example because an anti-affinity label was added later. */
@@ -170,14 +265,15 @@ final class Balancer {
     }
 
     /**
-     * Returns the node's best shards to move: first those that are not in their preferred zone or region, then the
-     * smallest. Shards that this run has already moved to the node are left out.
+     * Returns the node's best shards to move: first those that are not in their preferred zone or region, then those
+     * without failures, then the smallest. Shards that this run has already moved to the node are left out.
      */
     private List<ShardLoad> shardsToMove(int sourceIndex) {
         Node node = distribution.nodes().get(sourceIndex);
         return distribution.shardsOn(sourceIndex).stream()
                 .filter(shard -> isMovable(shard) && shard.owner().equals(node.id()))
                 .sorted(Comparator.comparing((ShardLoad shard) -> isNear(node, shard))
+                        .thenComparingInt(shard -> shard.failure().getCount())
                         .thenComparingDouble(ShardLoad::load)
                         .thenComparing(ShardLoad::id))
                 .limit(SHARDS_COMPARED_MAX)
@@ -224,13 +320,18 @@ final class Balancer {
     }
 
     private Iterable<Integer> candidates(ShardLoad shard) {
+        Iterable<Integer> targets = !hasNodesOnProbation
+                ? distribution.nodesByLoad()
+                : () -> distribution.nodesByLoad().stream()
+                        .filter(index -> distribution.nodes().get(index).isTarget())
+                        .iterator();
         if (distribution.nodesByLoad().size() <= ALL_NODES_MAX) {
-            return distribution.nodesByLoad();
+            return targets;
         }
         TreeSet<Integer> candidateIndexes = new TreeSet<>();
         int nearbyCount = 0;
         int visitedCount = 0;
-        for (int nodeIndex : distribution.nodesByLoad()) {
+        for (int nodeIndex : targets) {
             boolean isNearby = nearbyCount < NEARBY_NODES_MAX
                     && isNear(distribution.nodes().get(nodeIndex), shard);
             if (visitedCount++ < LEAST_LOADED_NODES_MAX || isNearby) {
@@ -250,7 +351,7 @@ final class Balancer {
 
     private void addIfAccepting(TreeSet<Integer> candidateIndexes, String nodeId) {
         int nodeIndex = distribution.indexOf(nodeId);
-        if (nodeIndex >= 0 && distribution.nodes().get(nodeIndex).acceptsNewShards()) {
+        if (nodeIndex >= 0 && distribution.nodes().get(nodeIndex).isTarget()) {
             candidateIndexes.add(nodeIndex);
         }
     }

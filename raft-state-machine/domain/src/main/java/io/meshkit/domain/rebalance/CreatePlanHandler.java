@@ -77,7 +77,7 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
             refusal = PlanHandlers.checkNoOpenPlan(context, namespace);
         }
         List<RebalanceMove> moves = new ArrayList<>(request.getFound().getMovesList());
-        OwnerEligibility owners = new OwnerEligibility(context.view(), namespace);
+        OwnerEligibility owners = OwnerEligibility.of(context, namespace);
         for (int i = 0; i < request.getMovesCount() && refusal == null; i++) {
             refusal = addRequestedMove(context, owners, namespace, request.getMoves(i), "moves[" + i + "]", moves);
         }

@@ -4,6 +4,9 @@ import com.google.protobuf.Duration;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardHolder;
+import io.meshkit.v1.ShardWorkState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param isMissing true if the namespace has no policy
  */
 record EffectivePolicy(RebalancePolicy policy, boolean isMissing) {
+    /** A holder that reports that it is finishing its work gets this many move timeouts. */
+    private static final int RELEASE_TIMEOUTS = 10;
+
     static EffectivePolicy of(@Nullable RebalancePolicy policy) {
         return new EffectivePolicy(policy == null ? RebalancePolicy.getDefaultInstance() : policy, policy == null);
     }
@@ -58,6 +64,21 @@ record EffectivePolicy(RebalancePolicy policy, boolean isMissing) {
 
     long moveTimeoutMs() {
         return msOrDefault(policy.hasMoveTimeout(), policy.getMoveTimeout(), 60_000);
+    }
+
+    /**
+     * Returns when the handover of a shard counts as stuck unless the shard changes, Unix ms. A worker that is preparing
+     * the shard has no limit here, because it reports a failure when its own limit has passed.
+     */
+    long handoverDueMs(Shard shard) {
+        ShardHolder holder = shard.getHolder();
+        boolean ownerIsStarting = holder.getNodeId().equals(shard.getOwnerNodeId())
+                && holder.getState() == ShardWorkState.SHARD_WORK_STATE_PREPARING;
+        if (holder.getOwnerIsPreparing() || ownerIsStarting) {
+            return Long.MAX_VALUE;
+        }
+        int timeouts = holder.getState() == ShardWorkState.SHARD_WORK_STATE_RELEASING ? RELEASE_TIMEOUTS : 1;
+        return Times.unixMs(shard.getMeta().getUpdatedAt()) + timeouts * moveTimeoutMs();
     }
 
     /** Returns the largest percentage of the namespace's shards that one plan may move. */

@@ -8,32 +8,31 @@ import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.placement.Candidate;
 import io.meshkit.domain.placement.PlacementLabels;
 import io.meshkit.domain.query.ReadMemory;
+import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.shards.Eligibility;
 import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.shards.ShardKind;
+import io.meshkit.domain.shards.Waiting;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.domain.workers.WorkerKind;
 import io.meshkit.storage.StoreView;
-import io.meshkit.v1.DownReason;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerHealth;
-import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RebalancePolicy;
-import io.meshkit.v1.ShardStatus;
+import io.meshkit.v1.ShardFailure;
 import io.meshkit.v1.SimulatedLoad;
+import io.meshkit.v1.Worker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +45,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class NamespaceSnapshot {
     // Estimates of the heap, including the balancer's structures, and excluding the characters of strings.
-    private static final int SHARD_BYTES = 144;
+    private static final int SHARD_BYTES = 160;
+    private static final int FAILURE_BYTES = 256;
     private static final int SHARED_TEXT_BYTES = 256;
-    private static final int NODE_BYTES = 640;
+    private static final int NODE_BYTES = 896;
 
     private final ReadMemory memory;
     private final Map<String, String> sharedTexts = new LinkedHashMap<>();
@@ -56,7 +56,6 @@ final class NamespaceSnapshot {
     private final String namespace;
     private final OwnerEligibility owners;
     private final EffectivePolicy policy;
-    private final boolean usesNamespaceLabel;
     private final List<ShardLoad> shards = new ArrayList<>();
     /** The ids of shards whose recorded holder has lost its lease. */
     private final TreeSet<String> expiredHolderShardIds = new TreeSet<>();
@@ -65,57 +64,52 @@ final class NamespaceSnapshot {
     private final TreeMap<String, Node> nodes = new TreeMap<>();
     /** Caches, by node id, whether a node must give up leading its shards. */
     private final TreeMap<String, Boolean> leaderLeaving = new TreeMap<>();
+    /** Caches how many shards a node owns in all namespaces. */
+    private final TreeMap<String, Integer> allShardsByNode = new TreeMap<>();
 
-    private final TreeMap<String, Integer> unservedByOwner = new TreeMap<>();
-    private int unownedActiveShards;
-    /** Of the shards whose holder is not their owner, the one that has been unchanged the longest. */
-    private @Nullable ShardLoad oldestHandover;
+    private final Waiting waiting;
+    private final OwnerRanking ranking;
+    /** Of the shards whose holder is not their owner, the one whose handover is due first. */
+    private @Nullable ShardLoad firstHandover;
 
-    private long oldestHandoverMs = Long.MAX_VALUE;
-    /** When each worker registered, Unix ms, by node id. */
-    private final TreeMap<String, Long> workerSinceMs = new TreeMap<>();
-
+    private long firstHandoverDueMs = Long.MAX_VALUE;
     private long newestWorkerMs;
 
-    /**
-     * A node as read from the store, before its health is evaluated.
-     *
-     * @param capacity 0 if there is no limit
-     * @param isCandidate true if it has a worker or the policy selects it; false if it merely owns shards
-     */
-    private record NodeInfo(
-            String region,
-            String zone,
-            Optional<PeerHealth> health,
-            double weight,
-            double capacity,
-            boolean isCandidate) {}
-
-    private NamespaceSnapshot(StoreView view, String namespace, ReadMemory memory) {
+    private NamespaceSnapshot(StoreView view, String namespace, long nowMs, ReadMemory memory) {
         this.memory = memory;
         this.view = view;
         this.namespace = namespace;
-        this.owners = new OwnerEligibility(view, namespace);
+        this.waiting = new Waiting(nowMs);
+        this.owners = new OwnerEligibility(view, namespace, nowMs, FeatureLevel.of(StateRows.read(view)));
         this.policy = EffectivePolicy.of(owners.policy());
-        this.usesNamespaceLabel = FeatureLevel.of(StateRows.read(view)) >= FeatureLevel.REFERENCES;
+        readShards();
+        readNodes();
+        this.ranking = new OwnerRanking(view, owners, List.copyOf(nodeInfoById.values()), shards, waiting);
+        buildNodes();
     }
 
-    static NamespaceSnapshot read(StoreView view, String namespace, ReadMemory memory) {
-        NamespaceSnapshot snapshot = new NamespaceSnapshot(view, namespace, memory);
-        snapshot.readShards();
-        if (snapshot.owners.ownersAreWorkers()) {
-            snapshot.readWorkers();
+    static NamespaceSnapshot read(StoreView view, String namespace, long nowMs, ReadMemory memory) {
+        return new NamespaceSnapshot(view, namespace, nowMs, memory);
+    }
+
+    private void readNodes() {
+        if (owners.ownersAreWorkers()) {
+            readWorkers();
         } else {
-            snapshot.readPeers();
+            readPeers();
         }
         // Add the current owners that are not candidates; they get no new shards.
-        for (ShardLoad shardLoad : snapshot.shards) {
-            if (!shardLoad.owner().isEmpty() && !snapshot.nodeInfoById.containsKey(shardLoad.owner())) {
-                snapshot.addPeer(shardLoad.owner(), false);
+        for (ShardLoad shardLoad : shards) {
+            String owner = shardLoad.owner();
+            if (!owner.isEmpty() && !nodeInfoById.containsKey(owner)) {
+                Peer peer = PEER.get(view, PEER.ref(owner));
+                addNode(owner, peer, peer == null ? 1 : PlacementLabels.weight(peer), 0, null, false);
+                long awaitedUntilMs = owners.eligibility(owner).awaitedUntilMs();
+                if (awaitedUntilMs != 0) {
+                    waiting.until(awaitedUntilMs);
+                }
             }
         }
-        snapshot.buildNodes();
-        return snapshot;
     }
 
     String namespace() {
@@ -138,46 +132,27 @@ final class NamespaceSnapshot {
         return expiredHolderShardIds.contains(shardLoad.id());
     }
 
-    /** When the newest worker registered, Unix ms; 0 if there is none. */
+    OwnerRanking ranking() {
+        return ranking;
+    }
+
+    /** Returns the time of this snapshot, and the waits that the decisions based on it have found. */
+    Waiting waiting() {
+        return waiting;
+    }
+
+    NodeInfo nodeInfo(String nodeId) {
+        return Objects.requireNonNull(nodeInfoById.get(nodeId));
+    }
+
+    /** When a worker last registered or ended its probation, Unix ms; 0 if there is none. */
     long newestWorkerMs() {
-        return newestWorkerMs;
+        return Math.max(newestWorkerMs, ranking.lastProofMs());
     }
 
-    /** Counts, by owner, the active shards that are assigned to an eligible worker and have no holder. */
-    NavigableMap<String, Integer> unservedByOwner() {
-        return unservedByOwner;
-    }
-
-    int unownedActiveShards() {
-        return unownedActiveShards;
-    }
-
-    /** Returns a shard that is being handed over, and has not changed for longer than the move timeout. */
+    /** Returns a shard whose handover has made no progress for too long. */
     Optional<ShardLoad> overdueHandover(long nowMs) {
-        return Optional.ofNullable(oldestHandover).filter(_ -> nowMs - oldestHandoverMs > policy.moveTimeoutMs());
-    }
-
-    boolean hasWorkerRegisteredAfter(String nodeId, long timeMs) {
-        return workerSinceMs.getOrDefault(nodeId, 0L) > timeMs;
-    }
-
-    /** Returns the workers that registered before the given time and hold a shard. */
-    Set<String> holdersRegisteredBefore(long timeMs) {
-        return shards.stream()
-                .map(ShardLoad::holder)
-                .filter(holder -> workerSinceMs.getOrDefault(holder, Long.MAX_VALUE) < timeMs)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** Returns true if the node's worker is gone although its peer has not deregistered, as after a crash. */
-    boolean hasWorkerFailed(String nodeId) {
-        if (!owners.ownersAreWorkers() || workerSinceMs.containsKey(nodeId)) {
-            return false;
-        }
-        Peer peer = PEER.get(view, PEER.ref(nodeId));
-        return peer != null
-                && (peer.getStatus() != PeerStatus.PEER_STATUS_LEFT
-                        || peer.getDown().getReason() == DownReason.DOWN_REASON_LEASE_EXPIRED);
+        return Optional.ofNullable(firstHandover).filter(_ -> nowMs > firstHandoverDueMs);
     }
 
     /** Returns true if the shard has no owner, or one that must give it up. */
@@ -188,17 +163,18 @@ final class NamespaceSnapshot {
 
     /** Returns true if the peer named as the shard's leader is departing and must be replaced. */
     boolean needsLeader(ShardLoad shardLoad) {
-        return leaderLeaving.computeIfAbsent(shardLoad.leader(), leader -> Rebalancing.isLeaderLeaving(owners, leader));
+        return leaderLeaving.computeIfAbsent(shardLoad.leader(), leader -> Assignments.isLeaderLeaving(owners, leader));
     }
 
     /** Creates a balancer that starts from the current assignment. */
     Balancer balancer() {
-        List<Node> result = List.copyOf(nodes.values());
+        List<Node> result = NodeOrder.sorted(namespace, nodes.values());
         RebalancePolicy storedPolicy = policy.policy();
         return new Balancer(
                 new ShardDistribution(result, shards),
-                new PlacementPreferences(storedPolicy, namespace, result, shards.size()),
-                storedPolicy);
+                new PlacementPreferences(storedPolicy, namespace, List.copyOf(nodes.values()), shards.size()),
+                storedPolicy,
+                id -> allShardsByNode.computeIfAbsent(id, _ -> IndexScans.count(view, ShardKind.byOwnerPrefix(id))));
     }
 
     /** Returns each node's current load, and its load in the proposed distribution. */
@@ -231,26 +207,23 @@ final class NamespaceSnapshot {
     private void readShards() {
         ShardKind.SHARD.forEach(view, ShardKind.namespacePrefix(namespace), Integer.MAX_VALUE, shard -> {
             boolean isHeld = ShardHolders.isHeld(view, shard);
+            ShardFailure failure = shard.getLastFailure();
             if (shard.hasHolder() && !isHeld) {
                 expiredHolderShardIds.add(shard.getShardId());
+                failure = ShardHolders.withoutEndedHolder(shard, owners.departures(), waiting.nowMs())
+                        .getLastFailure();
             }
             memory.hold(SHARD_BYTES + shard.getShardId().length());
-            ShardLoad shardLoad = ShardLoad.of(shard, isHeld, this::shared);
+            if (failure.getKind() != ShardFailure.Kind.KIND_UNSPECIFIED) {
+                memory.hold(FAILURE_BYTES + ReadMemory.textBytes(failure.getNodeId(), failure.getReason()));
+            }
+            ShardLoad shardLoad = ShardLoad.of(shard, isHeld, failure, this::shared);
             shards.add(shardLoad);
-            if (shardLoad.owner().isEmpty() && shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE) {
-                unownedActiveShards++;
-            }
-            if (!isHeld
-                    && owners.ownersAreWorkers()
-                    && shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE
-                    && !needsOwner(shardLoad)) {
-                unservedByOwner.merge(shardLoad.owner(), 1, Integer::sum);
-            }
             if (isHeld && !shardLoad.holder().equals(shardLoad.owner())) {
-                long changedMs = Times.unixMs(shard.getMeta().getUpdatedAt());
-                if (changedMs < oldestHandoverMs) {
-                    oldestHandover = shardLoad;
-                    oldestHandoverMs = changedMs;
+                long dueMs = policy.handoverDueMs(shard);
+                if (dueMs < firstHandoverDueMs) {
+                    firstHandover = shardLoad;
+                    firstHandoverDueMs = dueMs;
                 }
             }
         });
@@ -265,12 +238,12 @@ final class NamespaceSnapshot {
 
     private void readWorkers() {
         WorkerKind.WORKER.forEach(view, WorkerKind.namespacePrefix(namespace), Integer.MAX_VALUE, worker -> {
-            long sinceMs = Times.unixMs(worker.getLease().getGrantedAt());
-            workerSinceMs.put(worker.getNodeId(), sinceMs);
+            long sinceMs =
+                    Math.max(Times.unixMs(worker.getLease().getGrantedAt()), Times.unixMs(worker.getRecoveredAt()));
             newestWorkerMs = Math.max(newestWorkerMs, sinceMs);
             Peer peer = PEER.get(view, PEER.ref(worker.getNodeId()));
             double weight = worker.getWeight() == 0 ? 1 : worker.getWeight();
-            addNode(worker.getNodeId(), peer, weight, worker.getCapacity(), true);
+            addNode(worker.getNodeId(), peer, weight, worker.getCapacity(), worker, true);
         });
     }
 
@@ -296,7 +269,7 @@ final class NamespaceSnapshot {
             if ((roles.isEmpty() || roles.contains(peer.getRole()))
                     && selector.matches(peer.getMeta().getLabelsMap())
                     && (ownerGroups.isEmpty() || ownerGroups.contains(peerGroup(peer)))) {
-                addNode(peer.getId(), peer, PlacementLabels.weight(peer), PlacementLabels.capacity(peer), true);
+                addNode(peer.getId(), peer, PlacementLabels.weight(peer), PlacementLabels.capacity(peer), null, true);
             }
         });
     }
@@ -306,23 +279,34 @@ final class NamespaceSnapshot {
      * namespace label is needed to tell applications apart.
      */
     private List<String> peerGroup(Peer peer) {
-        String label = usesNamespaceLabel ? peer.getMeta().getLabelsOrDefault(ServiceRules.NAMESPACE_LABEL, "") : "";
+        String label = owners.featureLevel() >= FeatureLevel.REFERENCES
+                ? peer.getMeta().getLabelsOrDefault(ServiceRules.NAMESPACE_LABEL, "")
+                : "";
         return List.of(peer.getRole(), peer.getClusterId(), peer.getRegion(), label);
     }
 
-    private void addPeer(String id, boolean isCandidate) {
-        Peer peer = PEER.get(view, PEER.ref(id));
-        addNode(id, peer, peer == null ? 1 : PlacementLabels.weight(peer), 0, isCandidate);
-    }
-
-    private void addNode(String id, @Nullable Peer peer, double weight, double capacity, boolean isCandidate) {
+    private void addNode(
+            String id,
+            @Nullable Peer peer,
+            double weight,
+            double capacity,
+            @Nullable Worker worker,
+            boolean isCandidate) {
         memory.hold(NODE_BYTES + id.length());
         Peer known = peer == null ? Peer.getDefaultInstance() : peer;
-        Optional<PeerHealth> health = known.hasHealth() ? Optional.of(known.getHealth()) : Optional.empty();
         nodeInfoById.put(
                 id,
                 new NodeInfo(
-                        shared(known.getRegion()), shared(known.getZone()), health, weight, capacity, isCandidate));
+                        id,
+                        shared(known.getRegion()),
+                        shared(known.getZone()),
+                        shared(known.getClusterId()),
+                        known.hasHealth() ? Optional.of(known.getHealth()) : Optional.empty(),
+                        weight,
+                        capacity,
+                        worker == null ? 0 : Times.ms(worker.getLease().getTtl()),
+                        worker == null ? 0 : Times.unixMs(worker.getRecoveredAt()),
+                        isCandidate));
     }
 
     /** Builds the nodes. Health is relative to the other nodes, and poor health lowers a node's weight. */
@@ -331,7 +315,7 @@ final class NamespaceSnapshot {
                 .flatMap(nodeInfo -> nodeInfo.health().stream())
                 .toList());
         nodeInfoById.forEach((id, nodeInfo) -> {
-            OwnerEligibility.Eligibility eligibility = owners.eligibility(id);
+            Eligibility eligibility = owners.eligibility(id);
             // From 0 (overloaded) to 1 (healthy), so the weight below is at most halved.
             double health = relativeHealth.health(nodeInfo.health().orElse(PeerHealth.getDefaultInstance()));
             nodes.put(
@@ -340,8 +324,9 @@ final class NamespaceSnapshot {
                             new Candidate(id, nodeInfo.weight() * (1 + health) / 2, nodeInfo.region(), nodeInfo.zone()),
                             nodeInfo.capacity() == 0 ? Double.POSITIVE_INFINITY : nodeInfo.capacity(),
                             health,
-                            nodeInfo.isCandidate() && eligibility.refusal() == null,
-                            eligibility.evictionReason() == null));
+                            nodeInfo.isCandidate() && eligibility.refusal() == null && ranking.hasShare(id),
+                            eligibility.evictionReason() == null,
+                            ranking.isOnProbation(id)));
         });
     }
 }

@@ -10,10 +10,22 @@ import io.meshkit.domain.placement.Candidate;
  * @param health from 0 (overloaded) to 1 (healthy), based on its own reports
  * @param acceptsNewShards true if it may receive more shards
  * @param retainsShards true if it may keep the shards that it has
+ * @param isOnProbation true if it has to prove itself with one shard before the balancer gives it more
  */
-record Node(Candidate candidate, double capacity, double health, boolean acceptsNewShards, boolean retainsShards) {
+record Node(
+        Candidate candidate,
+        double capacity,
+        double health,
+        boolean acceptsNewShards,
+        boolean retainsShards,
+        boolean isOnProbation) {
     String id() {
         return candidate.id();
+    }
+
+    /** Returns true if the balancer may choose the node for any shard. */
+    boolean isTarget() {
+        return acceptsNewShards && !isOnProbation;
     }
 
     double weight() {

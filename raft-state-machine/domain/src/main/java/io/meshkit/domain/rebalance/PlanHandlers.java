@@ -8,6 +8,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.CancelRebalancePlanRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -84,7 +85,7 @@ public final class PlanHandlers {
         if (plan.getState() != RebalancePlanState.REBALANCE_PLAN_STATE_PENDING) {
             return Decision.refuse(RebalanceErrors.illegalTransition(plan, "approved"));
         }
-        if (plan.getMovesList().stream().noneMatch(move -> isStillApplicable(context, plan, move))) {
+        if (plan.getMovesList().stream().noneMatch(move -> isStillApplicable(context.view(), plan, move))) {
             return Decision.refuse(RebalanceErrors.planOutdated(plan));
         }
         return Decision.put(plan.toBuilder()
@@ -94,8 +95,8 @@ public final class PlanHandlers {
                 .build());
     }
 
-    private static boolean isStillApplicable(CommandContext context, RebalancePlan plan, RebalanceMove move) {
-        Shard shard = SHARD.get(context.view(), SHARD.ref(plan.getNamespace(), move.getShardId()));
+    static boolean isStillApplicable(StoreView view, RebalancePlan plan, RebalanceMove move) {
+        Shard shard = SHARD.get(view, SHARD.ref(plan.getNamespace(), move.getShardId()));
         return shard != null && shard.getOwnerNodeId().equals(move.getFromNodeId());
     }
 

@@ -6,7 +6,9 @@ import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.shards.Eligibility;
 import io.meshkit.domain.shards.OwnerEligibility;
+import io.meshkit.domain.shards.ShardFailures;
 import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.domain.validation.Times;
@@ -15,7 +17,11 @@ import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardFailure;
+import io.meshkit.v1.ShardHolder;
+import io.meshkit.v1.ShardWorkState;
 import io.meshkit.v1.SimulatedLoad;
+import io.meshkit.v1.WorkerFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * pending ones within the policy's concurrency and rate limits, and ends the plan when none remain.
  *
  * <p>A shard's <em>owner</em> is the node to which it is assigned; its <em>holder</em> is the worker process that has
- * claimed it and works on it. A move starts by making the target node the owner, and is done when that node's worker is
- * the holder. If the old holder does not release the shard in time, the move is reverted and tried once more. A failed
+ * claimed it and works on it. A move starts by making the target node the owner, and is done when that node's worker
+ * serves the shard. If the handover makes no progress, the move is reverted and tried once more. A failed
  * move does not block the others. The result depends only on the stored state and the time, so a plan continues under
  * any Raft leader, and no move is lost or repeated. Not thread-safe.
  *
@@ -65,16 +71,16 @@ final class PlanSteps {
      */
     record Steps(RebalancePlan plan, List<Change> changes, long recheckAtMs) {}
 
-    private PlanSteps(StoreView view, RebalancePlan plan, long nowMs) {
+    private PlanSteps(StoreView view, RebalancePlan plan, long nowMs, int featureLevel) {
         this.view = view;
         this.plan = plan;
-        this.owners = new OwnerEligibility(view, plan.getNamespace());
+        this.owners = new OwnerEligibility(view, plan.getNamespace(), nowMs, featureLevel);
         this.policy = EffectivePolicy.of(owners.policy());
         this.nowMs = nowMs;
     }
 
-    static Steps next(StoreView view, RebalancePlan plan, long nowMs) {
-        return new PlanSteps(view, plan, nowMs).next();
+    static Steps next(StoreView view, RebalancePlan plan, long nowMs, int featureLevel) {
+        return new PlanSteps(view, plan, nowMs, featureLevel).next();
     }
 
     private Steps next() {
@@ -139,12 +145,24 @@ final class PlanSteps {
         String holder = ShardHolders.isHeld(view, shard) ? shard.getHolder().getNodeId() : "";
         // Owners that are not workers never claim shards, so it is then enough that no other node holds the shard.
         boolean hasArrived = owners.ownersAreWorkers()
-                ? holder.equals(move.getToNodeId())
+                ? holder.equals(move.getToNodeId()) && ShardHolders.isServing(shard.getHolder())
                 : holder.isEmpty() || holder.equals(move.getToNodeId());
         if (hasArrived) {
             return withState(move, RebalanceMove.State.DONE, "");
         }
+        ShardFailure failure = shard.getLastFailure();
+        if (ShardFailures.isFailedStart(failure)
+                && failure.getNodeId().equals(move.getToNodeId())
+                && Times.unixMs(failure.getFailedAt()) >= Times.unixMs(move.getStartedAt())) {
+            // The shard's next owner is chosen without this plan.
+            return withState(move, RebalanceMove.State.FAILED, move.getToNodeId() + " failed to start it");
+        }
         long timeoutMs = Times.unixMs(move.getStartedAt()) + policy.moveTimeoutMs();
+        // Only reports tell a slow handover from one that is stuck.
+        if (owners.usesReports() && (holder.isEmpty() || hasReports(shard.getHolder()))) {
+            timeoutMs = Math.max(
+                    timeoutMs, policy.handoverDueMs(holder.isEmpty() ? ShardHolders.withoutHolder(shard) : shard));
+        }
         if (nowMs >= timeoutMs && !isOverByteBudget()) {
             return holder.equals(move.getFromNodeId())
                     ? revert(move, ref, shard)
@@ -156,6 +174,10 @@ final class PlanSteps {
         nextTimeoutMs = Math.min(nextTimeoutMs, timeoutMs);
         countInFlight(move);
         return move;
+    }
+
+    private static boolean hasReports(ShardHolder holder) {
+        return holder.getState() != ShardWorkState.SHARD_WORK_STATE_UNSPECIFIED || holder.getOwnerIsPreparing();
     }
 
     /** Returns the shard to its old owner, whose worker has not released it in time. */
@@ -205,9 +227,14 @@ final class PlanSteps {
         if (!holder.isEmpty() && !holder.equals(move.getFromNodeId()) && !holder.equals(move.getToNodeId())) {
             return "the shard is still being handed over to " + move.getFromNodeId();
         }
-        String refusal = owners.eligibility(move.getToNodeId()).refusal();
-        if (refusal != null) {
-            return move.getToNodeId() + " " + refusal;
+        Eligibility target = owners.eligibility(move.getToNodeId());
+        if (target.refusal() != null) {
+            return move.getToNodeId() + " " + target.refusal();
+        }
+        // A plan that was made after the failure is the worker's chance to prove itself.
+        WorkerFailure failure = target.failure();
+        if (failure != null && Times.unixMs(failure.getLastAt()) >= Times.unixMs(plan.getCreatedAt())) {
+            return move.getToNodeId() + " has failed to start a shard";
         }
         // The "evens" flag marks a plan that was computed to even out the load, not written by an operator.
         return plan.getEvens() ? alreadyBalancedReason(move) : null;

@@ -1,7 +1,7 @@
 package io.meshkit.domain.rebalance;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.shards.OwnerEligibility;
+import io.meshkit.domain.shards.Eligibility;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
@@ -37,7 +37,7 @@ final class RebalanceErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 field + ".toNodeId",
                 "cannot move shard " + requestedMove.getShardId() + " to peer " + requestedMove.getToNodeId()
-                        + ": the peer " + OwnerEligibility.explain(refusal),
+                        + ": the peer " + Eligibility.explain(refusal),
                 "Choose another peer. To list the peers and their states, run: omnirelay mesh peers list");
     }
 

@@ -2,7 +2,6 @@ package io.meshkit.domain.rebalance;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.validation.Times;
@@ -14,7 +13,6 @@ import io.meshkit.v1.RebalanceState;
 import io.meshkit.v1.RebalanceStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +38,11 @@ public final class RebalanceStatuses {
             long[] snapshotBytes = {0};
             RebalanceStatus status;
             try {
-                NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, name, bytes -> {
+                NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, name, nowMs, bytes -> {
                     snapshotBytes[0] += bytes;
                     memory.hold(bytes);
                 });
-                status = compute(snapshot, snapshot.balancer(), Plans.list(view, name), nowMs);
+                status = compute(snapshot, snapshot.balancer(), Plans.list(view, name));
             } catch (RegistryException e) {
                 // A namespace that is too large must not hide the others, nor be blamed if they have taken the room.
                 if (e.code() != ErrorCode.LIMIT_EXCEEDED || snapshotBytes[0] < responseBytes) {
@@ -70,8 +68,8 @@ public final class RebalanceStatuses {
     }
 
     /** Computes the status of one namespace. The balancer must not have made any move yet. */
-    static RebalanceStatus compute(
-            NamespaceSnapshot snapshot, Balancer balancer, List<RebalancePlan> plans, long nowMs) {
+    static RebalanceStatus compute(NamespaceSnapshot snapshot, Balancer balancer, List<RebalancePlan> plans) {
+        long nowMs = snapshot.waiting().nowMs();
         RebalanceStatus.Builder status = RebalanceStatus.newBuilder()
                 .setNamespace(snapshot.namespace())
                 .setShards(snapshot.shards().size());
@@ -99,7 +97,7 @@ public final class RebalanceStatuses {
         summarize(status, snapshot, balancer, latestPlan, evictedShardCount, nowMs);
         List<String> movingByPlan = shardsInProgress(openPlan);
         reportOverdueHandover(status, snapshot, movingByPlan, nowMs);
-        reportUnserved(status, snapshot.unservedByOwner(), movingByPlan);
+        UnservedShards.report(snapshot, status, !movingByPlan.isEmpty() || status.getMovingShards() > 0);
         return status.build();
     }
 
@@ -116,31 +114,13 @@ public final class RebalanceStatuses {
     /** A plan reverts its own late moves, but nothing else ends a handover that hangs. */
     private static void reportOverdueHandover(
             RebalanceStatus.Builder status, NamespaceSnapshot snapshot, List<String> movingByPlan, long nowMs) {
-        long timeoutMs = snapshot.policy().moveTimeoutMs();
         snapshot.overdueHandover(nowMs)
                 .filter(shard -> !movingByPlan.contains(shard.id()))
                 .ifPresent(shard -> setSummary(
                         status,
                         RebalanceState.REBALANCE_STATE_FAILED,
-                        "worker " + shard.holder() + " has not handed over shard " + shard.id() + " within "
-                                + Quantities.formatMs(timeoutMs) + "; check its log and that of the shard's owner; "
-                                + status.getDetail()));
-    }
-
-    /** Each handover leaves a shard unserved for a moment, so this is a failure only while no shards are moving. */
-    private static void reportUnserved(
-            RebalanceStatus.Builder status, NavigableMap<String, Integer> unservedByOwner, List<String> movingByPlan) {
-        if (unservedByOwner.isEmpty()) {
-            return;
-        }
-        int count =
-                unservedByOwner.values().stream().mapToInt(Integer::intValue).sum();
-        boolean isMoving = !movingByPlan.isEmpty() || status.getMovingShards() > 0;
-        setSummary(
-                status,
-                isMoving ? status.getState() : RebalanceState.REBALANCE_STATE_FAILED,
-                count + " shards are unserved; if this lasts, check the log of worker " + unservedByOwner.firstKey()
-                        + (status.getDetail().isEmpty() ? "" : "; " + status.getDetail()));
+                        "worker " + shard.holder() + " has not handed over shard " + shard.id()
+                                + " in time; check its log and that of the shard's owner; " + status.getDetail()));
     }
 
     private static void summarize(
@@ -150,7 +130,11 @@ public final class RebalanceStatuses {
             @Nullable RebalancePlan plan,
             long evictedShardCount,
             long nowMs) {
-        boolean hasAcceptingNode = balancer.distribution().mostLoaded() != null;
+        boolean hasAcceptingNode = balancer.distribution().mostLoaded() != null
+                || !snapshot.ranking().healthyGroups().isEmpty();
+        long unownedActiveCount = snapshot.shards().stream()
+                .filter(shard -> shard.isActive() && shard.owner().isEmpty())
+                .count();
         if (status.getUnownedShards() + evictedShardCount > 0
                 && !hasAcceptingNode
                 && !snapshot.policy().isManual()) {
@@ -164,14 +148,14 @@ public final class RebalanceStatuses {
                                     : "add or uncordon a peer"));
         } else if (plan != null && Plans.isOpen(plan)) {
             summarizeOpenPlan(status, plan);
-        } else if (snapshot.unownedActiveShards() > 0
+        } else if (unownedActiveCount > 0
                 && hasAcceptingNode
                 && snapshot.owners().ownersAreWorkers()
                 && snapshot.policy().isManual()) {
             setSummary(
                     status,
                     RebalanceState.REBALANCE_STATE_FAILED,
-                    snapshot.unownedActiveShards() + " shards have no owner, and manual mode assigns none; change the"
+                    unownedActiveCount + " shards have no owner, and manual mode assigns none; change the"
                             + " policy's mode, or run: omnirelay mesh shards assign " + snapshot.namespace()
                             + " SHARD --owner NODE");
         } else if (evictedShardCount + status.getMovingShards() > 0) {
@@ -217,8 +201,11 @@ public final class RebalanceStatuses {
                             + " maintenance window");
             return;
         }
-        String unownedDetail =
-                status.getUnownedShards() == 0 ? "" : status.getUnownedShards() + " shards have no owner";
+        String unownedDetail = status.getUnownedShards() == 0
+                        || (snapshot.owners().ownersAreWorkers()
+                                && !snapshot.policy().isManual())
+                ? ""
+                : status.getUnownedShards() + " shards have no owner";
         setSummary(
                 status,
                 RebalanceState.REBALANCE_STATE_STEADY,

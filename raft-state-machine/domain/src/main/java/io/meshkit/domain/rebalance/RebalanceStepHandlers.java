@@ -11,6 +11,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.peers.PeerShardCheck;
 import io.meshkit.domain.records.UpkeepHandler;
 import io.meshkit.domain.shards.OwnerEligibility;
+import io.meshkit.domain.shards.ShardFailures;
 import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.domain.validation.Check;
@@ -84,7 +85,7 @@ public final class RebalanceStepHandlers {
         if (request.getTerm() != context.term()) {
             return Errors.staleFence("the Raft term", request.getTerm(), context.term());
         }
-        OwnerEligibility owners = new OwnerEligibility(context.view(), request.getNamespace());
+        OwnerEligibility owners = OwnerEligibility.of(context, request.getNamespace());
         for (MoveShardsRequest.Assignment assignment : request.getAssignmentsList()) {
             if (context.featureLevel() >= FeatureLevel.BUDGET && context.changedBytes() > Budget.STEPS_BYTES_MAX) {
                 // The byte budget is used up. The leader proposes the remaining moves again.
@@ -92,11 +93,16 @@ public final class RebalanceStepHandlers {
             }
             var ref = SHARD.ref(request.getNamespace(), assignment.getShardId());
             Shard shard = SHARD.get(context.view(), ref);
-            String owner = assignment.getOwnerNodeId();
             if (shard != null
                     && shard.getOwnerEpoch() == assignment.getOwnerEpoch()
-                    && Rebalancing.isAssignmentNeeded(context.view(), owners, shard, owner)) {
-                context.change(ref, shard, withOwner(context, owners, shard, owner));
+                    && Assignments.isNeeded(context.view(), owners, shard, assignment)) {
+                Shard next = withOwner(context, owners, shard, assignment.getOwnerNodeId());
+                context.change(
+                        ref,
+                        shard,
+                        assignment.hasQuarantine()
+                                ? ShardFailures.withQuarantine(next, assignment.getQuarantine())
+                                : next);
             }
         }
         return null;
@@ -113,11 +119,11 @@ public final class RebalanceStepHandlers {
             next.setOwnerNodeId(owner)
                     .setOwnerEpoch(ShardKind.nextOwnerEpoch(shard.getOwnerEpoch(), context.epochBase()));
         }
-        if (Rebalancing.isLeaderLeaving(owners, shard.getLeaderId())) {
+        if (Assignments.isLeaderLeaving(owners, shard.getLeaderId())) {
             next.setLeaderId(owner);
         }
         return shard.hasHolder() && !ShardHolders.isHeld(context.view(), shard)
-                ? ShardHolders.withoutHolder(next.build())
+                ? ShardHolders.withoutEndedHolder(next.build(), owners.departures(), context.timeMs())
                 : ShardHolders.afterReassignment(context, shard, next.build());
     }
 
@@ -127,7 +133,7 @@ public final class RebalanceStepHandlers {
         if (plan == null || !Plans.isOpen(plan)) {
             return null;
         }
-        PlanSteps.Steps steps = PlanSteps.next(context.view(), plan, context.timeMs());
+        PlanSteps.Steps steps = PlanSteps.next(context.view(), plan, context.timeMs(), context.featureLevel());
         if (!steps.plan().equals(plan)) {
             context.change(ref, plan, steps.plan());
         }
@@ -140,7 +146,10 @@ public final class RebalanceStepHandlers {
     }
 
     private static @Nullable ErrorDetail balance(CommandContext context, BalanceShardsRequest request) {
-        OwnerEligibility owners = new OwnerEligibility(context.view(), request.getNamespace());
+        if (!request.getObsoletePlanId().isEmpty() && !cancelObsolete(context, request.getObsoletePlanId())) {
+            return null;
+        }
+        OwnerEligibility owners = OwnerEligibility.of(context, request.getNamespace());
         EffectivePolicy policy = EffectivePolicy.of(owners.policy());
         if (policy.isManual()
                 || request.getFound().getMovesCount() == 0
@@ -158,6 +167,21 @@ public final class RebalanceStepHandlers {
         }
         CreatePlanHandler.store(context, plan.build());
         return null;
+    }
+
+    /** Cancels the plan and returns true, unless an operator has decided about it meanwhile. */
+    private static boolean cancelObsolete(CommandContext context, String id) {
+        var ref = REBALANCE_PLAN.ref(id);
+        RebalancePlan plan = REBALANCE_PLAN.get(context.view(), ref);
+        if (plan == null || plan.getState() != RebalancePlanState.REBALANCE_PLAN_STATE_PENDING) {
+            return false;
+        }
+        RebalancePlan.Builder cancelled = PlanHandlers.withPendingMovesCancelled(context, plan).toBuilder();
+        cancelled
+                .getMovesBuilderList()
+                .forEach(move -> move.setDetail("the plan became obsolete before it was approved"));
+        context.change(ref, plan, cancelled.build());
+        return true;
     }
 
     private static @Nullable ErrorDetail finishDrain(CommandContext context, FinishDrainRequest request) {

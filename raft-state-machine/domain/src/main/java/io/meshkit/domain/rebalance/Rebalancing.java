@@ -1,32 +1,27 @@
 package io.meshkit.domain.rebalance;
 
-import static io.meshkit.domain.peers.PeerKind.PEER;
-
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rebalance.policy.MaintenanceWindows;
 import io.meshkit.domain.shards.OwnerEligibility;
-import io.meshkit.domain.shards.ShardHolders;
+import io.meshkit.domain.shards.ShardFailures;
+import io.meshkit.domain.shards.Waiting;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AdvanceRebalancePlanRequest;
 import io.meshkit.v1.BalanceShardsRequest;
 import io.meshkit.v1.MoveShardsRequest;
-import io.meshkit.v1.Peer;
-import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.RebalanceProposal;
 import io.meshkit.v1.RebalanceStatus;
-import io.meshkit.v1.Shard;
+import io.meshkit.v1.SimulatedLoad;
+import io.meshkit.v1.WorkerFailure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Decides which rebalancing commands the Raft leader should propose next for one namespace. In order of priority, it
@@ -35,26 +30,30 @@ import java.util.TreeSet;
  *
  * <p>A new plan waits for the policy's settle time (how long the load must stay uneven), its cooldown after the
  * previous plan, and its maintenance windows. If a worker process has just joined, it waits less, so that the worker
- * soon gets shards, unless a worker has failed soon after a plan gave it shards: the new one may then be the next start
- * of a crash loop. The class only reads the state; the leader calls it whenever that changes or a timer is due.
+ * soon gets shards. A worker on probation gets a plan with one shard. The class only reads the state; the leader calls
+ * it whenever that changes or a timer is due.
  */
 public final class Rebalancing {
-    /** How long to wait for more workers after one registers, before assigning new shards or planning moves. */
-    private static final long WORKER_WAIT_MS = 2_000;
+    /** The principal as which the leader proposes the commands. */
+    public static final String PRINCIPAL = "meshkit:rebalancer";
+
     /** A plan for a new worker may move this many shards, even if that is more than the default share. */
     private static final int NEW_WORKER_MOVES = 64;
-    /** For this long after a plan's creation, the failure of one of its targets suggests a crash loop. */
-    private static final long CRASH_LOOP_MS = 300_000;
 
     private final StoreView view;
     private final NamespaceSnapshot snapshot;
-    private final long nowMs;
-    private long recheckAtMs = Long.MAX_VALUE;
+    private final Waiting waiting;
+    private final Balancer balancer;
+    private final List<RebalancePlan> plans;
+    private final RebalanceStatus status;
 
-    private Rebalancing(StoreView view, NamespaceSnapshot snapshot, long nowMs) {
+    private Rebalancing(StoreView view, NamespaceSnapshot snapshot) {
         this.view = view;
         this.snapshot = snapshot;
-        this.nowMs = nowMs;
+        this.waiting = snapshot.waiting();
+        this.balancer = snapshot.balancer();
+        this.plans = Plans.list(view, snapshot.namespace());
+        this.status = RebalanceStatuses.compute(snapshot, balancer, plans);
     }
 
     /**
@@ -74,116 +73,143 @@ public final class Rebalancing {
 
     /** Computes the next action within a limit on memory. */
     public static NextAction next(StoreView view, String namespace, long nowMs, long unevenSinceMs, ReadMemory memory) {
-        return new Rebalancing(view, NamespaceSnapshot.read(view, namespace, memory), nowMs).next(unevenSinceMs);
+        return new Rebalancing(view, NamespaceSnapshot.read(view, namespace, nowMs, memory)).next(unevenSinceMs);
     }
 
     private NextAction next(long unevenSinceMs) {
-        Balancer balancer = snapshot.balancer();
-        List<RebalancePlan> plans = Plans.list(view, snapshot.namespace());
-        RebalanceStatus status = RebalanceStatuses.compute(snapshot, balancer, plans, nowMs);
-        List<Message> assignments = buildAssignments(balancer, plans);
+        long nowMs = waiting.nowMs();
+        List<Message> assignments = Assignments.compute(view, snapshot, balancer);
         if (!assignments.isEmpty()) {
             return new NextAction(assignments, status, unevenSinceMs, nowMs);
         }
-        // Reads take their time from the last log entry, so an idle registry needs one to show that this is overdue.
-        if (snapshot.overdueHandover(nowMs).isPresent()
-                && snapshot.overdueHandover(StateRows.read(view).getTimeMs()).isEmpty()) {
+        if (isLogTimeTooOld()) {
             Message noMoves = MoveShardsRequest.newBuilder()
                     .setNamespace(snapshot.namespace())
                     .build();
             return new NextAction(List.of(noMoves), status, unevenSinceMs, nowMs);
         }
         RebalancePlan openPlan = Plans.findOpen(plans);
-        if (openPlan != null) {
-            PlanSteps.Steps steps = PlanSteps.next(view, openPlan, nowMs);
-            boolean hasProgress = !steps.plan().equals(openPlan);
-            return new NextAction(
-                    hasProgress
-                            ? List.of(AdvanceRebalancePlanRequest.newBuilder()
-                                    .setId(openPlan.getId())
-                                    .build())
-                            : List.of(),
-                    status,
-                    0,
-                    Math.min(recheckAtMs, steps.recheckAtMs()));
+        return openPlan == null ? createPlan(unevenSinceMs) : continuePlan(openPlan);
+    }
+
+    /** Reads take their time from the last log entry, so an idle registry needs one to show that a wait is over. */
+    private boolean isLogTimeTooOld() {
+        long logTimeMs = StateRows.read(view).getTimeMs();
+        if (snapshot.overdueHandover(waiting.nowMs()).isPresent()
+                && snapshot.overdueHandover(logTimeMs).isEmpty()) {
+            return true;
         }
-        if (snapshot.policy().isManual() || !balancer.isUneven()) {
-            return new NextAction(List.of(), status, 0, recheckAtMs);
+        OwnerEligibility atLogTime = new OwnerEligibility(
+                view, snapshot.namespace(), logTimeMs, snapshot.owners().featureLevel());
+        return snapshot.shards().stream()
+                .anyMatch(shard -> !shard.owner().isEmpty()
+                        && snapshot.needsOwner(shard)
+                        && atLogTime.eligibility(shard.owner()).awaitedUntilMs() != 0);
+    }
+
+    private NextAction continuePlan(RebalancePlan plan) {
+        if (isObsolete(plan)) {
+            BalanceShardsRequest.Builder request = balanceRequest().setObsoletePlanId(plan.getId());
+            if (!snapshot.policy().isManual()) {
+                request.setFound(computeProposal(true));
+            }
+            return new NextAction(List.of(request.build()), status, 0, waiting.nowMs());
         }
-        long unevenStartMs = unevenSinceMs == 0 ? nowMs : unevenSinceMs;
-        long earliestMs = Math.max(unevenStartMs + snapshot.policy().settleMs(), cooldownEndMs(plans));
-        if (hasNewWorker(plans) && !snapshot.policy().hasCustomDelays()) {
-            earliestMs = Math.min(earliestMs, snapshot.newestWorkerMs() + WORKER_WAIT_MS);
-        }
-        earliestMs = Math.max(
-                earliestMs,
-                MaintenanceWindows.nextOpenMs(snapshot.policy().policy().getWindowsList(), nowMs));
-        if (earliestMs > nowMs) {
-            return new NextAction(List.of(), status, unevenStartMs, Math.min(recheckAtMs, earliestMs));
-        }
-        RebalanceProposal proposal = computeProposal(balancer, plans);
-        return proposal.getMovesCount() == 0
-                ? new NextAction(
-                        List.of(),
-                        status,
-                        unevenStartMs,
-                        Math.min(recheckAtMs, nowMs + snapshot.policy().cooldownMs()))
-                : new NextAction(
-                        List.of(BalanceShardsRequest.newBuilder()
-                                .setNamespace(snapshot.namespace())
-                                .setFound(proposal)
+        PlanSteps.Steps steps =
+                PlanSteps.next(view, plan, waiting.nowMs(), snapshot.owners().featureLevel());
+        return new NextAction(
+                steps.plan().equals(plan)
+                        ? List.of()
+                        : List.of(AdvanceRebalancePlanRequest.newBuilder()
+                                .setId(plan.getId())
                                 .build()),
-                        status,
-                        0,
-                        nowMs);
-    }
-
-    /** Returns true if a worker registered recently and after the last plan, so the imbalance is not transient. */
-    private boolean hasNewWorker(List<RebalancePlan> plans) {
-        return snapshot.owners().ownersAreWorkers()
-                && nowMs - snapshot.newestWorkerMs()
-                        <= snapshot.policy().settleMs() + snapshot.policy().cooldownMs()
-                && (plans.isEmpty()
-                        || snapshot.newestWorkerMs()
-                                > Times.unixMs(plans.getLast().getCreatedAt()))
-                && planWithFailedTarget(plans).isEmpty();
-    }
-
-    /** Returns the newest recent plan that moved shards to a worker which has failed since. */
-    private Optional<RebalancePlan> planWithFailedTarget(List<RebalancePlan> plans) {
-        return plans.reversed().stream()
-                .filter(this::isRecent)
-                .filter(plan -> plan.getMovesList().stream()
-                        .map(RebalanceMove::getToNodeId)
-                        .distinct()
-                        .anyMatch(target -> snapshot.hasWorkerFailed(target) || keepsRestarting(target, plans)))
-                .findFirst();
+                status,
+                0,
+                Math.min(waiting.nextEndMs(), steps.recheckAtMs()));
     }
 
     /**
-     * Returns true if the worker has restarted under the same id after each of two recent plans gave it its first
-     * shards. A new registration erases the signs of a crash, and a single restart is usually a deployment.
+     * Returns true if a plan that is waiting for approval no longer fits the namespace. An operator's own plan is kept
+     * for as long as one of its moves can still become possible.
      */
-    private boolean keepsRestarting(String worker, List<RebalancePlan> plans) {
-        long restarts = plans.stream()
-                .filter(plan -> isRecent(plan) && gaveFirstShards(plan, worker))
-                .filter(plan -> snapshot.hasWorkerRegisteredAfter(worker, Times.unixMs(plan.getCreatedAt())))
-                .count();
-        return restarts >= 2;
+    private boolean isObsolete(RebalancePlan plan) {
+        if (plan.getState() != RebalancePlanState.REBALANCE_PLAN_STATE_PENDING
+                || !snapshot.owners().usesReports()) {
+            return false;
+        }
+        if (!plan.getCreatedBy().equals(PRINCIPAL)) {
+            return plan.getMovesList().stream().allMatch(move -> isOutdated(plan, move));
+        }
+        return (plan.getMovesList().stream().anyMatch(move -> isOutdated(plan, move))
+                        || !nodesWithShare(plan.getLoadsList()).equals(nodesWithShare(status.getLoadsList()))
+                        || (!balancer.isUneven()
+                                && snapshot.ranking().dueForTrial().isEmpty()))
+                && waiting.isOver(snapshot.newestWorkerMs(), Assignments.WORKER_WAIT_MS);
     }
 
-    private static boolean gaveFirstShards(RebalancePlan plan, String worker) {
-        return plan.getLoadsList().stream()
-                        .anyMatch(load -> load.getNodeId().equals(worker) && load.getCurrentShards() == 0)
-                && plan.getMovesList().stream()
-                        .anyMatch(move -> move.getToNodeId().equals(worker) && move.getAttempts() > 0);
+    private boolean isOutdated(RebalancePlan plan, RebalanceMove move) {
+        return !PlanHandlers.isStillApplicable(view, plan, move)
+                || snapshot.owners().eligibility(move.getToNodeId()).evictionReason() != null;
     }
 
-    private boolean isRecent(RebalancePlan plan) {
-        return nowMs - Times.unixMs(plan.getCreatedAt()) < CRASH_LOOP_MS;
+    private static List<String> nodesWithShare(List<SimulatedLoad> loads) {
+        return loads.stream()
+                .filter(load -> load.getFairShards() > 0)
+                .map(SimulatedLoad::getNodeId)
+                .toList();
     }
 
-    private long cooldownEndMs(List<RebalancePlan> plans) {
+    private NextAction createPlan(long unevenSinceMs) {
+        long nowMs = waiting.nowMs();
+        boolean isUneven = !snapshot.policy().isManual() && balancer.isUneven();
+        boolean hasTrials = !snapshot.policy().isManual()
+                && !snapshot.ranking().dueForTrial().isEmpty();
+        long unevenStartMs = !isUneven ? 0 : unevenSinceMs == 0 ? nowMs : unevenSinceMs;
+        boolean mayBalance = isUneven && hasPassed(balancingStartMs(unevenStartMs));
+        boolean mayTry = hasTrials && hasPassed(snapshot.newestWorkerMs() + Assignments.WORKER_WAIT_MS);
+        if ((mayBalance || mayTry)
+                && hasPassed(
+                        MaintenanceWindows.nextOpenMs(snapshot.policy().policy().getWindowsList(), nowMs))) {
+            RebalanceProposal proposal = computeProposal(mayBalance);
+            if (proposal.getMovesCount() > 0) {
+                return new NextAction(
+                        List.of(balanceRequest().setFound(proposal).build()), status, 0, nowMs);
+            }
+            waiting.until(nowMs + snapshot.policy().cooldownMs());
+        }
+        return new NextAction(List.of(), status, unevenStartMs, waiting.nextEndMs());
+    }
+
+    private boolean hasPassed(long timeMs) {
+        boolean hasPassed = timeMs <= waiting.nowMs();
+        if (!hasPassed) {
+            waiting.until(timeMs);
+        }
+        return hasPassed;
+    }
+
+    private BalanceShardsRequest.Builder balanceRequest() {
+        return BalanceShardsRequest.newBuilder().setNamespace(snapshot.namespace());
+    }
+
+    private long balancingStartMs(long unevenStartMs) {
+        long startMs = Math.max(unevenStartMs + snapshot.policy().settleMs(), cooldownEndMs());
+        return hasNewWorker() && !snapshot.policy().hasCustomDelays()
+                ? Math.min(startMs, snapshot.newestWorkerMs() + Assignments.WORKER_WAIT_MS)
+                : startMs;
+    }
+
+    /** Returns true if a worker became available recently and after the last plan, so the imbalance will last. */
+    private boolean hasNewWorker() {
+        return snapshot.owners().ownersAreWorkers()
+                && waiting.nowMs() - snapshot.newestWorkerMs()
+                        <= snapshot.policy().settleMs() + snapshot.policy().cooldownMs()
+                && (plans.isEmpty()
+                        || snapshot.newestWorkerMs()
+                                > Times.unixMs(plans.getLast().getCreatedAt()));
+    }
+
+    private long cooldownEndMs() {
         return plans.stream()
                 .filter(RebalancePlan::hasEndedAt)
                 .mapToLong(plan ->
@@ -192,12 +218,33 @@ public final class Rebalancing {
                 .orElse(0);
     }
 
-    private RebalanceProposal computeProposal(Balancer balancer, List<RebalancePlan> plans) {
-        long movesLeftThisHour = snapshot.policy().movesPerHourMax() - Plans.startedWithinHour(plans, nowMs);
-        int movesLimitFloor = hasNewWorker(plans) && !snapshot.policy().hasCustomPlanSize() ? NEW_WORKER_MOVES : 1;
+    private RebalanceProposal computeProposal(boolean mayBalance) {
+        long movesLeftThisHour = snapshot.policy().movesPerHourMax() - Plans.startedWithinHour(plans, waiting.nowMs());
+        int movesLimitFloor = hasNewWorker() && !snapshot.policy().hasCustomPlanSize() ? NEW_WORKER_MOVES : 1;
         int movesMax =
                 (int) Math.min(Math.max(planMovesMax(snapshot), movesLimitFloor), Math.max(0, movesLeftThisHour));
-        List<RebalanceMove> moves = balancer.balance(movesMax);
+        return propose(snapshot, balancer, movesMax, mayBalance);
+    }
+
+    private static RebalanceProposal propose(
+            NamespaceSnapshot snapshot, Balancer balancer, int movesMax, boolean mayBalance) {
+        List<RebalanceMove> moves = new ArrayList<>();
+        // While starts fail, a served shard is risked only on a worker that would get it anyway.
+        boolean startsFail = snapshot.shards().stream()
+                .anyMatch(shard -> shard.hasFailedOnOwner() && !ShardFailures.failsEverywhere(shard.failure()));
+        for (String node : snapshot.ranking().dueForTrial()) {
+            WorkerFailure failure = snapshot.owners().eligibility(node).failure();
+            RebalanceMove move = moves.size() < movesMax
+                    ? balancer.trialMove(
+                            node, failure == null ? "" : failure.getShardId(), failure != null && !startsFail)
+                    : null;
+            if (move != null) {
+                moves.add(move);
+            }
+        }
+        if (mayBalance) {
+            moves.addAll(balancer.balance(movesMax - moves.size()));
+        }
         return RebalanceProposal.newBuilder()
                 .addAllMoves(moves)
                 .addAllLoads(snapshot.loads(balancer.distribution()))
@@ -221,19 +268,17 @@ public final class Rebalancing {
 
     /** Computes the moves within a limit on memory. */
     public static RebalanceProposal computeMoves(StoreView view, String namespace, boolean force, ReadMemory memory) {
-        NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, namespace, memory);
-        Balancer balancer = snapshot.balancer();
-        List<RebalanceMove> moves = balancer.balance(force ? DomainLimits.PLAN_MOVES_MAX : planMovesMax(snapshot));
-        return RebalanceProposal.newBuilder()
-                .addAllMoves(moves)
-                .addAllLoads(snapshot.loads(balancer.distribution()))
-                .build();
+        NamespaceSnapshot snapshot =
+                NamespaceSnapshot.read(view, namespace, StateRows.read(view).getTimeMs(), memory);
+        return propose(
+                snapshot, snapshot.balancer(), force ? DomainLimits.PLAN_MOVES_MAX : planMovesMax(snapshot), true);
     }
 
     /** Computes each node's load after the given moves, ignoring those with an unknown shard or node. */
     public static RebalanceProposal previewMoves(
             StoreView view, String namespace, List<RebalanceMove> moves, ReadMemory memory) {
-        NamespaceSnapshot snapshot = NamespaceSnapshot.read(view, namespace, memory);
+        NamespaceSnapshot snapshot =
+                NamespaceSnapshot.read(view, namespace, StateRows.read(view).getTimeMs(), memory);
         ShardDistribution distribution = snapshot.balancer().distribution();
         for (RebalanceMove move : moves) {
             int targetIndex = distribution.indexOf(move.getToNodeId());
@@ -250,80 +295,6 @@ public final class Rebalancing {
         return RebalanceProposal.newBuilder()
                 .addAllLoads(snapshot.loads(distribution))
                 .build();
-    }
-
-    /**
-     * Returns the commands that reassign shards without an eligible owner. They also clear a shard's holder (the worker
-     * that is working on it) if its lease has expired, and its leader if that peer is departing.
-     */
-    private List<Message> buildAssignments(Balancer balancer, List<RebalancePlan> plans) {
-        Set<String> provenWorkers = planWithFailedTarget(plans)
-                .map(plan -> snapshot.holdersRegisteredBefore(Times.unixMs(plan.getCreatedAt())))
-                .orElseGet(TreeSet::new);
-        List<MoveShardsRequest.Builder> requests = new ArrayList<>();
-        long workersReadyMs = snapshot.newestWorkerMs() + WORKER_WAIT_MS;
-        for (ShardLoad shardLoad : snapshot.shards()) {
-            String owner = shardLoad.owner();
-            if (snapshot.needsOwner(shardLoad)) {
-                // Epoch 0 means that the shard never had an owner; wait briefly for more workers to register.
-                if (shardLoad.epoch() == 0 && snapshot.owners().ownersAreWorkers() && nowMs < workersReadyMs) {
-                    recheckAtMs = Math.min(recheckAtMs, workersReadyMs);
-                    continue;
-                }
-                owner = nextOwner(balancer, shardLoad, provenWorkers);
-            }
-            if (!owner.equals(shardLoad.owner())
-                    || snapshot.hasExpiredHolder(shardLoad)
-                    || snapshot.needsLeader(shardLoad)) {
-                if (requests.isEmpty()
-                        || requests.getLast().getAssignmentsCount() == DomainLimits.SHARDS_PER_COMMAND_MAX) {
-                    requests.add(MoveShardsRequest.newBuilder().setNamespace(snapshot.namespace()));
-                }
-                requests.getLast()
-                        .addAssignments(MoveShardsRequest.Assignment.newBuilder()
-                                .setShardId(shardLoad.id())
-                                .setOwnerEpoch(shardLoad.epoch())
-                                .setOwnerNodeId(owner));
-            }
-        }
-        return requests.stream().<Message>map(MoveShardsRequest.Builder::build).toList();
-    }
-
-    /**
-     * Chooses a new owner. If no node is available, the current owner stays, unless it is gone or quarantined. In
-     * manual mode, a shard is reassigned only if its owner is draining with a handover.
-     *
-     * @param provenWorkers the workers to prefer for the shards of a failed worker
-     */
-    private String nextOwner(Balancer balancer, ShardLoad shardLoad, Set<String> provenWorkers) {
-        Peer peer = shardLoad.owner().isEmpty() ? null : PEER.get(view, PEER.ref(shardLoad.owner()));
-        boolean mayReassign = !snapshot.policy().isManual() || (peer != null && peer.getHandsOver());
-        boolean isOrphan = peer != null && snapshot.hasWorkerFailed(peer.getId());
-        Node node = mayReassign ? balancer.assign(shardLoad, isOrphan ? provenWorkers : List.of()) : null;
-        if (node != null) {
-            return node.id();
-        }
-        return peer == null || peer.getStatus() == PeerStatus.PEER_STATUS_LEFT || peer.getQuarantined()
-                ? ""
-                : shardLoad.owner();
-    }
-
-    /**
-     * Returns true if a proposed assignment is still valid when it is applied: it replaces an ineligible owner with an
-     * eligible one, or clears an expired holder or a departing leader.
-     */
-    static boolean isAssignmentNeeded(StoreView view, OwnerEligibility owners, Shard shard, String owner) {
-        if (owner.equals(shard.getOwnerNodeId())) {
-            return (shard.hasHolder() && !ShardHolders.isHeld(view, shard))
-                    || isLeaderLeaving(owners, shard.getLeaderId());
-        }
-        boolean needsOwner = shard.getOwnerNodeId().isEmpty()
-                || owners.eligibility(shard.getOwnerNodeId()).evictionReason() != null;
-        return needsOwner && (owner.isEmpty() || owners.eligibility(owner).refusal() == null);
-    }
-
-    static boolean isLeaderLeaving(OwnerEligibility owners, String leader) {
-        return !leader.isEmpty() && owners.isLeaving(leader);
     }
 
     /** Returns the state of a new plan: EXECUTING in automatic mode, otherwise PENDING until approved. */

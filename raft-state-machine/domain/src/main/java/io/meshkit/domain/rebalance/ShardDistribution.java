@@ -27,6 +27,7 @@ final class ShardDistribution {
     private final TreeMap<String, TreeMap<String, Integer>> countsByGroup = new TreeMap<>();
 
     private final TreeMap<String, Integer> groupSizes = new TreeMap<>();
+    private final TreeMap<String, Integer> countsByZone = new TreeMap<>();
     private final int zoneCount;
     private final double totalWeight;
     /** The total load to distribute. Excludes shards that stay on a node which accepts no new ones. */
@@ -35,7 +36,7 @@ final class ShardDistribution {
     /**
      * Creates the distribution from the shards' current owners.
      *
-     * @param nodes sorted by id, distinct
+     * @param nodes distinct, in the order in which to use nodes that are otherwise equal
      * @param shards all shards; a shard starts unassigned if its owner is not among the nodes or may not keep its
      *     shards
      */
@@ -107,6 +108,16 @@ final class ShardDistribution {
         return loads[nodeIndex] / nodes.get(nodeIndex).weight();
     }
 
+    /** Returns the number of shards in the node's zone. */
+    int countInZone(int nodeIndex) {
+        return countsByZone.getOrDefault(nodes.get(nodeIndex).candidate().zone(), 0);
+    }
+
+    /** Returns the number of shards on all nodes. */
+    int totalCount() {
+        return countsByZone.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
     /** Returns the relative load that each accepting node would have in a perfect balance. */
     double fairLoad() {
         return totalWeight == 0 ? 0 : totalLoad / totalWeight;
@@ -126,6 +137,7 @@ final class ShardDistribution {
         // The set is sorted by load, so the node must be taken out while its load changes.
         boolean wasInSortedSet = nodesByLoad.remove(nodeIndex);
         shardCounts[nodeIndex] += sign;
+        countsByZone.merge(nodes.get(nodeIndex).candidate().zone(), sign, Integer::sum);
         // Reset an empty node to exactly 0, so that no rounding error remains.
         loads[nodeIndex] = shardCounts[nodeIndex] == 0 ? 0 : loads[nodeIndex] + sign * shard.load();
         if (wasInSortedSet) {

@@ -1,11 +1,16 @@
 package io.meshkit.domain.rebalance;
 
 import io.meshkit.domain.placement.PlacementLabels;
+import io.meshkit.domain.shards.ShardFailures;
+import io.meshkit.domain.shards.ShardHolders;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardFailure;
+import io.meshkit.v1.ShardStatus;
 import java.util.function.UnaryOperator;
 
 /**
- * The properties of a shard that the balancer needs to place it. Each string is empty if the shard has no such value.
+ * The properties of a shard that the rebalancer needs. Each string is empty if the shard has no such value.
  *
  * @param owner the id of the node (peer) to which the shard is assigned
  * @param leader the id of the node that leads the shard
@@ -14,16 +19,31 @@ import java.util.function.UnaryOperator;
  * @param load the shard's capacity hint, or 1 by default
  * @param locality the zone or region in which it should be placed
  * @param group its anti-affinity group, whose shards must be on different nodes
+ * @param isServed true if it has a holder that has started it
+ * @param servingSinceMs if it is served, since when, Unix ms
+ * @param failure its last failure, or the default instance
  */
 record ShardLoad(
-        String id, String owner, String leader, String holder, long epoch, double load, String locality, String group) {
+        String id,
+        String owner,
+        String leader,
+        String holder,
+        long epoch,
+        double load,
+        String locality,
+        String group,
+        boolean isActive,
+        boolean isServed,
+        long servingSinceMs,
+        ShardFailure failure) {
     /**
      * Extracts the properties from a shard record.
      *
      * @param isHeld true if the lease of the shard's holder still exists
+     * @param failure the last failure, including a crash that the record does not show yet
      * @param shared returns one instance for equal strings, because many shards have the same owner
      */
-    static ShardLoad of(Shard shard, boolean isHeld, UnaryOperator<String> shared) {
+    static ShardLoad of(Shard shard, boolean isHeld, ShardFailure failure, UnaryOperator<String> shared) {
         return new ShardLoad(
                 shard.getShardId(),
                 shared.apply(shard.getOwnerNodeId()),
@@ -32,6 +52,26 @@ record ShardLoad(
                 shard.getOwnerEpoch(),
                 shard.getCapacityHint() > 0 ? shard.getCapacityHint() : 1,
                 shared.apply(PlacementLabels.locality(shard)),
-                shared.apply(PlacementLabels.spreadGroup(shard)));
+                shared.apply(PlacementLabels.spreadGroup(shard)),
+                shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE,
+                isHeld && ShardHolders.isServing(shard.getHolder()),
+                ShardHolders.servingSinceMs(shard.getHolder()),
+                failure);
+    }
+
+    /** Returns true if the owner has yet to start the shard. */
+    boolean isPending() {
+        return isActive && !(isServed && holder.equals(owner));
+    }
+
+    /** Returns true if the owner has tried to start the shard, and has failed. */
+    boolean hasFailedOnOwner() {
+        return isPending()
+                && ShardFailures.isFailedStart(failure)
+                && failure.getNodeId().equals(owner);
+    }
+
+    long failedAtMs() {
+        return Times.unixMs(failure.getFailedAt());
     }
 }

@@ -2,6 +2,7 @@ package io.meshkit.domain.replication;
 
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 
+import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Times;
@@ -160,7 +161,7 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
     /** Fails if the region's cluster record, which has the same id as the region, is draining or in maintenance. */
     private PreflightCheck checkClusterState(String target) {
         ClusterState state = cluster(target).getState();
-        return state == ClusterState.CLUSTER_STATE_DRAINING || state == ClusterState.CLUSTER_STATE_MAINTENANCE
+        return ClusterKind.isOutOfService(state)
                 ? failed(
                         "descriptor",
                         "cluster " + target + " is draining or in maintenance",

@@ -149,7 +149,7 @@ final class RestoredRecords {
 
     /**
      * Removes state that was valid only at the time of the backup: a peer's suspect status (its keep-alives were late)
-     * and a shard's holder (the worker that was processing it).
+     * and a shard's holder (the worker that was processing it) and last failure.
      */
     private static Message withoutTransientState(CommandContext context, Message record) {
         return switch (record) {
@@ -163,6 +163,7 @@ final class RestoredRecords {
                 long lastEpoch = ShardKind.lastOwnerEpoch(context, shard.getNamespace(), shard.getShardId());
                 Shard releasedShard = ShardHolders.withoutHolder(shard);
                 yield releasedShard.toBuilder()
+                        .clearLastFailure()
                         .setOwnerEpoch(Math.max(releasedShard.getOwnerEpoch(), lastEpoch + 1))
                         .build();
             }

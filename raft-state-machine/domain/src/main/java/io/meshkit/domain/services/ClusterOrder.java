@@ -1,11 +1,13 @@
 package io.meshkit.domain.services;
 
+import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.v1.ClusterState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
 
 /**
  * Ranks the instances of a service by the state of their clusters (groups of peers), for service discovery. Active
@@ -39,28 +41,28 @@ public record ClusterOrder(SortedMap<String, Position> positions) {
     /** Returns why the cluster's peers must not receive calls; empty if they may. */
     String unavailableReason(String id) {
         ClusterState state = cluster(id).state();
-        return state == ClusterState.CLUSTER_STATE_DRAINING || state == ClusterState.CLUSTER_STATE_MAINTENANCE
-                ? UNAVAILABLE_PREFIX + ServiceInstance.stateName(state)
-                : "";
+        return ClusterKind.isOutOfService(state) ? UNAVAILABLE_PREFIX + ServiceInstance.stateName(state) : "";
     }
 
     /**
      * Returns the order of the instances, best first; equal ones share the calls. A peer without a cluster ranks like
      * the best active cluster.
      */
-    Comparator<ServiceInstance> comparator(List<ServiceInstance> instances, Comparator<ServiceInstance> byDistance) {
+    public <T> Comparator<T> comparator(List<T> instances, Function<T, String> clusterId, Comparator<T> byDistance) {
         int highestActivePriority = instances.stream()
-                .map(ServiceInstance::clusterId)
+                .map(clusterId)
                 .filter(id -> !isPassive(id))
                 .mapToInt(id -> cluster(id).priority())
                 .max()
                 .orElse(0);
-        return Comparator.<ServiceInstance, Boolean>comparing(instance -> isPassive(instance.clusterId()))
-                .thenComparingInt(instance -> cluster(instance.clusterId()).failoverRank())
+        return Comparator.<T, Boolean>comparing(instance -> isPassive(clusterId.apply(instance)))
+                .thenComparingInt(instance -> cluster(clusterId.apply(instance)).failoverRank())
                 .thenComparing(byDistance)
-                .thenComparingInt(instance -> instance.clusterId().isEmpty()
-                        ? -highestActivePriority
-                        : -cluster(instance.clusterId()).priority());
+                .thenComparing(
+                        clusterId,
+                        Comparator.comparingInt(id -> id.isEmpty()
+                                ? -highestActivePriority
+                                : -cluster(id).priority()));
     }
 
     private boolean isPassive(String id) {

@@ -54,8 +54,14 @@ public final class ClusterSummaries {
      * such a cluster can make it a target. At older feature levels, the targets of all active clusters count.
      */
     public ClusterOrder order(StoreView view, List<ServiceInstance> instances, int featureLevel) {
+        return orderOfClusters(
+                view, instances.stream().map(ServiceInstance::clusterId).toList(), featureLevel);
+    }
+
+    /** Like {@link #order}, for the clusters of any group of peers. An empty id stands for peers without a cluster. */
+    public ClusterOrder orderOfClusters(StoreView view, List<String> clusterIds, int featureLevel) {
         TreeMap<String, Summary> own = new TreeMap<>();
-        instances.forEach(instance -> own.computeIfAbsent(instance.clusterId(), id -> summary(view, id)));
+        clusterIds.forEach(clusterId -> own.computeIfAbsent(clusterId, id -> summary(view, id)));
         List<String> activeIds = inState(own, ClusterState.CLUSTER_STATE_ACTIVE);
         List<String> passiveIds = inState(own, ClusterState.CLUSTER_STATE_PASSIVE);
         Map<Long, Integer> localRanks = rankTargets(view, activeIds, passiveIds);

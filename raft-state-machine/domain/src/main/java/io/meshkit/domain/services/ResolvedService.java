@@ -267,7 +267,7 @@ public final class ResolvedService {
                 Comparator.comparingInt(instance -> client.distance(instance.location(), service.getLocality()));
         TreeMap<ServiceInstance, List<ServiceInstance>> byPriority =
                 new TreeMap<>(Comparator.<ServiceInstance, Boolean>comparing(instance -> !instance.healthy())
-                        .thenComparing(clusters.comparator(candidates, byDistance)));
+                        .thenComparing(clusters.comparator(candidates, ServiceInstance::clusterId, byDistance)));
         candidates.forEach(instance ->
                 byPriority.computeIfAbsent(instance, first -> new ArrayList<>()).add(instance));
         return byPriority.values().stream().limit(PRIORITIES_MAX).toList();

@@ -5,16 +5,21 @@ import static io.meshkit.domain.rebalance.policy.RebalancePolicyKind.REBALANCE_P
 import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
 import io.meshkit.api.ServiceRules;
+import io.meshkit.domain.clusters.ClusterKind;
+import io.meshkit.domain.departures.WorkerDepartures;
+import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.OwnerSource;
 import io.meshkit.v1.Peer;
-import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Worker;
@@ -22,54 +27,50 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines whether a peer (called a node here) may receive or keep shards of one namespace. That depends on the
- * namespace's rebalance policy, the peer's status and admin state, and whether it runs a worker process for the
- * namespace.
- *
- * <p>Results are cached, so an instance is valid for one view of the state. Not thread-safe.
- *
- * <p>Some texts here become replicated data, and must keep the wording listed in {@code stored-texts.txt}.
+ * Reads the records on which the {@link Eligibility} of the nodes of one namespace depends. Results are cached, so an
+ * instance is valid for one view of the state and one time. Not thread-safe.
  */
 public final class OwnerEligibility {
-    private static final String NOT_REGISTERED = "is no registered peer";
-    private static final String WORKER_RETIRING = "has a worker that retires";
-
     private final StoreView view;
     private final String namespace;
-    private final @Nullable RebalancePolicy policy;
+    private final long nowMs;
+    private final int featureLevel;
     private final TreeMap<String, Eligibility> cache = new TreeMap<>();
+    private final TreeMap<String, ClusterState> clusterStates = new TreeMap<>();
+    private final @Nullable RebalancePolicy policy;
+    private @Nullable WorkerDepartures departures;
 
-    /**
-     * Whether a node may own shards. Each reason completes the sentence "node N …".
-     *
-     * @param refusal why it may not receive more shards, or null
-     * @param evictionReason why it may not keep the shards that it has, or null
-     */
-    public record Eligibility(
-            @Nullable String refusal, @Nullable String evictionReason) {
-        private static final Eligibility ELIGIBLE = new Eligibility(null, null);
-
-        private static Eligibility evicted(String reason) {
-            return new Eligibility(reason, reason);
-        }
-
-        private static Eligibility noNewShards(String reason) {
-            return new Eligibility(reason, null);
-        }
-    }
-
-    public OwnerEligibility(StoreView view, String namespace) {
+    public OwnerEligibility(StoreView view, String namespace, long nowMs, int featureLevel) {
         this.view = view;
         this.namespace = namespace;
+        this.nowMs = nowMs;
+        this.featureLevel = featureLevel;
         this.policy = REBALANCE_POLICY.get(view, REBALANCE_POLICY.ref(namespace));
     }
 
-    /** Rewords a refusal for an error message. Plans store the original, which therefore cannot change. */
-    public static String explain(String refusal) {
-        if (refusal.equals(NOT_REGISTERED)) {
-            return "is not registered";
+    public static OwnerEligibility of(CommandContext context, String namespace) {
+        return new OwnerEligibility(context.view(), namespace, context.timeMs(), context.featureLevel());
+    }
+
+    /** Returns true if the quorum accepts reports, and the commands that act on them. */
+    public boolean usesReports() {
+        return featureLevel >= FeatureLevel.SHARD_REPORTS;
+    }
+
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    public WorkerDepartures departures() {
+        if (departures == null) {
+            departures = usesReports() ? WorkerDepartures.read(view, namespace) : WorkerDepartures.NONE;
         }
-        return refusal.equals(WORKER_RETIRING) ? "has a worker that is shutting down" : refusal;
+        return departures;
+    }
+
+    /** Returns true if the registry gives owners to the shards that have none. */
+    public boolean assignsOwners() {
+        return policy != null && policy.getMode() != RebalanceMode.REBALANCE_MODE_MANUAL;
     }
 
     /** Returns the namespace's policy, or null. */
@@ -128,49 +129,40 @@ public final class OwnerEligibility {
      */
     public boolean isLeaving(String nodeId) {
         Peer peer = PEER.get(view, PEER.ref(nodeId));
+        if (usesReports() && eligibility(nodeId).awaitedUntilMs() != 0) {
+            return false;
+        }
         return peer == null
                 || peer.getStatus() == PeerStatus.PEER_STATUS_LEFT
-                || eligibilityByAdminState(peer).evictionReason() != null;
+                || Eligibility.byServiceState(policy, peer, clusterState(peer)).evictionReason() != null;
     }
 
     private Eligibility computeEligibility(String nodeId) {
         Peer peer = PEER.get(view, PEER.ref(nodeId));
-        if (peer == null) {
-            return Eligibility.evicted(NOT_REGISTERED);
-        }
-        if (peer.getStatus() == PeerStatus.PEER_STATUS_LEFT) {
-            return Eligibility.evicted("has left");
-        }
-        if (policy != null && policy.getExcludedNodesList().contains(nodeId)) {
-            return Eligibility.evicted("is excluded by the namespace's policy");
-        }
-        if (ownersAreWorkers()) {
-            Worker worker = WORKER.get(view, WORKER.ref(namespace, nodeId));
-            if (worker == null || !belongsTo(view, worker, peer)) {
-                return Eligibility.evicted("has no worker for the namespace");
-            }
-            if (worker.getRetiring()) {
-                return Eligibility.evicted(WORKER_RETIRING);
-            }
-        }
-        return eligibilityByAdminState(peer);
+        // Reads count against a command's budget, so older levels must not read a worker that they did not need.
+        boolean needsWorker = peer != null
+                && policy != null
+                && ownersAreWorkers()
+                && (usesReports()
+                        || (peer.getStatus() != PeerStatus.PEER_STATUS_LEFT
+                                && !policy.getExcludedNodesList().contains(nodeId)));
+        Worker worker = needsWorker ? WORKER.get(view, WORKER.ref(namespace, nodeId)) : null;
+        return Eligibility.of(new Eligibility.Facts(
+                policy,
+                peer,
+                peer == null ? ClusterState.CLUSTER_STATE_UNSPECIFIED : clusterState(peer),
+                peer != null && worker != null && belongsTo(view, worker, peer) ? worker : null,
+                needsWorker ? departures().ofNode(nodeId) : null,
+                nowMs));
     }
 
-    /**
-     * Returns the eligibility by admin state and liveness. Without a rebalance policy, a draining peer keeps its shards
-     * unless the drain request asked for a handover.
-     */
-    private Eligibility eligibilityByAdminState(Peer peer) {
-        PeerAdminState state = peer.getAdminState();
-        boolean movesShards = policy != null || peer.getHandsOver();
-        if (state == PeerAdminState.PEER_ADMIN_STATE_DRAINING || state == PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
-            return movesShards ? Eligibility.evicted("is drained") : Eligibility.noNewShards("is drained");
+    private ClusterState clusterState(Peer peer) {
+        if (!usesReports() || peer.getClusterId().isEmpty()) {
+            return ClusterState.CLUSTER_STATE_UNSPECIFIED;
         }
-        if (state == PeerAdminState.PEER_ADMIN_STATE_CORDONED) {
-            return Eligibility.noNewShards("is cordoned");
-        }
-        return peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT && !ownersAreWorkers()
-                ? Eligibility.noNewShards("is suspect")
-                : Eligibility.ELIGIBLE;
+        return clusterStates.computeIfAbsent(peer.getClusterId(), id -> {
+            Cluster cluster = ClusterKind.CLUSTER.get(view, ClusterKind.CLUSTER.ref(id));
+            return cluster == null ? ClusterState.CLUSTER_STATE_UNSPECIFIED : cluster.getState();
+        });
     }
 }

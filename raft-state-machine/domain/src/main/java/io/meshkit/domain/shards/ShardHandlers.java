@@ -20,6 +20,7 @@ import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.SetShardStatusRequest;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardMutationResponse;
+import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.UpsertShardRequest;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -123,7 +124,11 @@ public final class ShardHandlers {
                 .setCapacityHint(requestedShard.getCapacityHint() + 0.0)
                 .setOwnerEpoch(changesOwner ? ShardKind.nextOwnerEpoch(epoch, context.epochBase()) : epoch)
                 .setChecksum(current == null ? "" : current.getChecksum())
-                .clearHolder();
+                .clearHolder()
+                .clearLastFailure();
+        if (current != null && current.hasLastFailure()) {
+            shard.setLastFailure(current.getLastFailure());
+        }
         if (current != null && current.hasHolder()) {
             shard.setHolder(current.getHolder());
         }
@@ -138,7 +143,7 @@ public final class ShardHandlers {
                 || current.getOwnerNodeId().isEmpty()
                 || !requestedShard.getOwnerNodeId().isEmpty()
                 || context.featureLevel() < FeatureLevel.UPSERT_KEEPS_WORKER
-                || !new OwnerEligibility(context.view(), requestedShard.getNamespace()).ownersAreWorkers()) {
+                || !OwnerEligibility.of(context, requestedShard.getNamespace()).ownersAreWorkers()) {
             return requestedShard;
         }
         return requestedShard.toBuilder()
@@ -158,14 +163,15 @@ public final class ShardHandlers {
             return Decision.refuse(refusal);
         }
         boolean changesOwner = !current.getOwnerNodeId().equals(request.getOwnerNodeId());
-        Shard assignedShard = current.toBuilder()
-                .setOwnerNodeId(request.getOwnerNodeId())
-                .setLeaderId(request.getLeaderId())
-                .setOwnerEpoch(
-                        changesOwner
-                                ? ShardKind.nextOwnerEpoch(current.getOwnerEpoch(), context.epochBase())
-                                : current.getOwnerEpoch())
-                .build();
+        Shard assignedShard = (request.getOwnerNodeId().isEmpty() ? current : ShardFailures.withoutQuarantine(current))
+                .toBuilder()
+                        .setOwnerNodeId(request.getOwnerNodeId())
+                        .setLeaderId(request.getLeaderId())
+                        .setOwnerEpoch(
+                                changesOwner
+                                        ? ShardKind.nextOwnerEpoch(current.getOwnerEpoch(), context.epochBase())
+                                        : current.getOwnerEpoch())
+                        .build();
         // If the new owner has a worker, the current holder continues until that worker claims the shard.
         return Decision.put(ShardHolders.afterReassignment(context, current, assignedShard));
     }
@@ -179,10 +185,14 @@ public final class ShardHandlers {
 
     private static Decision<Shard> setStatus(CommandContext context, SetShardStatusRequest request, Shard current) {
         ErrorDetail epochError = checkEpoch(request.getExpectedOwnerEpoch(), current.getOwnerEpoch());
-        return epochError == null
-                ? Decision.put(
-                        current.toBuilder().setStatus(request.getStatus()).build())
-                : Decision.refuse(epochError);
+        if (epochError != null) {
+            return Decision.refuse(epochError);
+        }
+        Shard shard = current.toBuilder().setStatus(request.getStatus()).build();
+        return Decision.put(
+                request.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE
+                        ? ShardFailures.withoutQuarantine(shard)
+                        : shard);
     }
 
     /** Returns an error if the caller expects another owner epoch, or null. An expected epoch of 0 skips the check. */

@@ -3,14 +3,18 @@ package io.meshkit.domain.shards;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
+import io.meshkit.domain.departures.WorkerDepartures;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeaseRows;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardHolder;
+import io.meshkit.v1.ShardWorkState;
+import io.meshkit.v1.WorkerDeparturesRow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,22 @@ public final class ShardHolders {
         return shard.hasHolder() && LeaseRows.get(view, shard.getHolder().getLeaseId()) != null;
     }
 
+    /** Returns true if the holder, whose lease must exist, has started the shard or sends no reports. */
+    public static boolean isServing(ShardHolder holder) {
+        return holder.getState() != ShardWorkState.SHARD_WORK_STATE_PREPARING
+                && holder.getState() != ShardWorkState.SHARD_WORK_STATE_FAILED;
+    }
+
+    /** Returns for how long the holder had been serving the shard at the given time; 0 if it has not started it. */
+    static long servedMs(ShardHolder holder, long atMs) {
+        return isServing(holder) ? atMs - servingSinceMs(holder) : 0;
+    }
+
+    /** Returns when a holder that {@linkplain #isServing is serving} began to, Unix ms. */
+    public static long servingSinceMs(ShardHolder holder) {
+        return Times.unixMs(holder.hasServingSince() ? holder.getServingSince() : holder.getSince());
+    }
+
     /**
      * Updates the holder's {@code awaits_claim} flag when a shard's owner changes. The flag is set if the new owner is
      * another peer that has a worker, and tells the holder to keep working until that worker has claimed the shard.
@@ -39,8 +59,9 @@ public final class ShardHolders {
                 || context.featureLevel() < FeatureLevel.RELEASE_AFTER_CLAIM) {
             return after;
         }
+        // A shard that is being served has not failed on its new owner yet, even if it did in an earlier move.
         return withAwaitsClaim(
-                after,
+                isServing(after.getHolder()) ? ShardFailures.afterStart(after) : after,
                 !owner.isEmpty()
                         && !owner.equals(after.getHolder().getNodeId())
                         && WORKER.exists(context.view(), WORKER.ref(after.getNamespace(), owner)));
@@ -48,8 +69,15 @@ public final class ShardHolders {
 
     static Shard withAwaitsClaim(Shard shard, boolean awaits) {
         return shard.toBuilder()
-                .setHolder(shard.getHolder().toBuilder().setAwaitsClaim(awaits))
+                .setHolder(shard.getHolder().toBuilder().setAwaitsClaim(awaits).clearOwnerIsPreparing())
                 .build();
+    }
+
+    /** Returns the shard without a holder whose lease has ended, and with its crash if there was one. */
+    public static Shard withoutEndedHolder(Shard shard, WorkerDepartures departures, long nowMs) {
+        WorkerDeparturesRow.Departure crash = departures.crashOf(shard.getHolder());
+        return withoutHolder(
+                crash == null ? ShardFailures.afterCleanEnd(shard, nowMs) : ShardFailures.afterCrash(shard, crash));
     }
 
     /** Returns the shard without its holder, and with an epoch that no worker has held. */

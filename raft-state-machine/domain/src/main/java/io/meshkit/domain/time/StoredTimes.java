@@ -74,6 +74,13 @@ final class StoredTimes {
                 "WorkloadCertificate.original_expires_at");
         // A user chose the expiry of a role binding, and other regions rely on the expiry of a revoked token.
         declare(Kind.FIXED, "Binding.expires_at", "SharedCredentials.RevokedToken.expires_at_ms");
+        // The rebalancer stops waiting for a time that is counted from the future.
+        declare(
+                Kind.FIXED,
+                "Shard.last_failure",
+                "Worker.failure",
+                "Worker.recovered_at",
+                "WorkerDeparturesRow.departures");
         // These are durations.
         declare(Kind.FIXED, "LeaseRow.remaining_ms", "LeaseRow.ttl_ms");
         // These only report when something happened. The leader measures leases by its monotonic clock.

@@ -80,6 +80,10 @@ public record DomainLimits(
 
     /** Shards in one claim, release or move command; bounds the size of its audit entry. */
     public static final int SHARDS_PER_COMMAND_MAX = 256;
+    /** Larger than the limit on claims, so that reports add few log entries. */
+    public static final int SHARD_REPORTS_PER_COMMAND_MAX = 2_048;
+
+    public static final long RESTART_WINDOW_MS_MAX = 600_000;
 
     public static final int REBALANCE_POLICIES_MAX = 10_000;
     /** Moves in one rebalance plan. Each step of a plan rewrites its whole record. */

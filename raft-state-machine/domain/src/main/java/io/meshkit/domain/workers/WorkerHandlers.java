@@ -4,15 +4,19 @@ import static io.meshkit.domain.rebalance.policy.RebalancePolicyKind.REBALANCE_P
 import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
 import io.meshkit.api.internal.Quantities;
+import io.meshkit.domain.departures.WorkerDepartures;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.placement.PlacementLabels;
+import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
@@ -62,9 +66,35 @@ public final class WorkerHandlers {
                         RemoveWorkerRequest.getDefaultInstance(),
                         WorkerMutationResponse.getDefaultInstance(),
                         request -> WORKER.ref(request.getNamespace(), request.getNodeId()),
-                        (request, check) ->
-                                check(request.getNamespace(), request.getNodeId(), request.getLeaseId(), check),
-                        (context, request, worker) -> ifLeaseMatches(worker, request.getLeaseId(), Decision.remove())));
+                        WorkerHandlers::checkRemove,
+                        WorkerHandlers::remove));
+    }
+
+    private static void checkRemove(RemoveWorkerRequest request, Check check) {
+        check(request.getNamespace(), request.getNodeId(), request.getLeaseId(), check);
+        check.duration("restartWindow", request.getRestartWindow(), 0, DomainLimits.RESTART_WINDOW_MS_MAX);
+    }
+
+    private static Decision<Worker> remove(CommandContext context, RemoveWorkerRequest request, Worker worker) {
+        ErrorDetail leaseError = checkLease(worker, request.getLeaseId());
+        if (leaseError != null) {
+            return Decision.refuse(leaseError);
+        }
+        long restartWindowMs = Times.ms(request.getRestartWindow());
+        if (restartWindowMs > 0) {
+            recordDeparture(context, worker, restartWindowMs);
+        } else if (context.featureLevel() >= FeatureLevel.SHARD_REPORTS) {
+            WorkerDepartures.forget(context, worker);
+        }
+        return Decision.remove();
+    }
+
+    /** Records a crash, or a restart if the window is not 0. Without a policy, nothing would remove the record. */
+    public static void recordDeparture(CommandContext context, Worker worker, long restartWindowMs) {
+        if (context.featureLevel() >= FeatureLevel.SHARD_REPORTS
+                && REBALANCE_POLICY.exists(context.view(), REBALANCE_POLICY.ref(worker.getNamespace()))) {
+            WorkerDepartures.record(context, worker, restartWindowMs);
+        }
     }
 
     public static void check(String namespace, String nodeId, long leaseId, Check check) {
@@ -127,6 +157,9 @@ public final class WorkerHandlers {
         ensurePolicy(context, requestedWorker.getNamespace());
         return Decision.put(requestedWorker.toBuilder()
                 .clearRetiring()
+                .clearFailure()
+                .clearRecoveredAt()
+                .setAcceptsReports(context.featureLevel() >= FeatureLevel.SHARD_REPORTS)
                 .setLease(PeerLease.newBuilder()
                         .setId(context.nextUniqueId())
                         .setTtl(Times.duration(Times.ms(request.getLeaseTtl())))
@@ -146,7 +179,7 @@ public final class WorkerHandlers {
                     .setMode(RebalanceMode.REBALANCE_MODE_AUTOMATIC)
                     .setOwners(OwnerSource.OWNER_SOURCE_WORKERS)
                     .build();
-            context.runUnchecked(() -> context.create(ref, policy));
+            context.runUnchecked(() -> context.create(ref, RebalancePolicyKind.withDefaults(context, policy, null)));
         }
     }
 }

@@ -11,6 +11,7 @@ import io.meshkit.domain.CommandHandlers;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.rpc.RpcRule;
@@ -249,14 +250,14 @@ class ReferenceAuthorizerTest {
                     Teams.request("RegisterWorker worker {namespace: 'new' node_id: 'p'} lease_ttl {seconds: 10}"));
             Teams.must(registry, TEAM, Make.deregister("p"));
             Teams.must(registry, TEAM, own);
-            assertThat(new OwnerEligibility(registry.store, "new")
+            assertThat(new OwnerEligibility(registry.store, "new", registry.nowMs, FeatureLevel.NEWEST)
                             .eligibility("p")
                             .refusal())
                     .isNull();
 
             Teams.must(registry, TEAM, Make.deregister("p"));
             Teams.must(registry, ROOT, Make.register("p"));
-            assertThat(new OwnerEligibility(registry.store, "new")
+            assertThat(new OwnerEligibility(registry.store, "new", registry.nowMs, FeatureLevel.NEWEST)
                             .eligibility("p")
                             .refusal())
                     .contains("no worker");

@@ -6,6 +6,7 @@ import io.meshkit.domain.placement.Candidate;
 import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.ShardFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +28,12 @@ class BalancerProperties {
             double weight = weighted ? 1 + random.nextInt(4) : 1;
             boolean takes = i == 0 || random.nextInt(8) != 0;
             nodes.add(new Node(
-                    new Candidate(String.format("n%04d", i), weight, "r", "z" + i % 3), capacity, 1, takes, true));
+                    new Candidate(String.format("n%04d", i), weight, "r", "z" + i % 3),
+                    capacity,
+                    1,
+                    takes,
+                    true,
+                    false));
         }
         return nodes;
     }
@@ -36,11 +42,24 @@ class BalancerProperties {
         return new Balancer(
                 new ShardDistribution(nodes, slots),
                 new PlacementPreferences(POLICY, "ns", nodes, slots.size()),
-                POLICY);
+                POLICY,
+                _ -> 0);
     }
 
     private static ShardLoad slot(int i, String owner, double load, String group) {
-        return new ShardLoad(String.format("s%05d", i), owner, "", owner, 1, load, "", group);
+        return new ShardLoad(
+                String.format("s%05d", i),
+                owner,
+                "",
+                owner,
+                1,
+                load,
+                "",
+                group,
+                true,
+                true,
+                0,
+                ShardFailure.getDefaultInstance());
     }
 
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE, seed = "1")
@@ -99,7 +118,18 @@ class BalancerProperties {
             Node node = balancer.assign(slot);
             if (node != null) {
                 placed.add(new ShardLoad(
-                        slot.id(), node.id(), "", node.id(), 1, slot.load(), slot.locality(), slot.group()));
+                        slot.id(),
+                        node.id(),
+                        "",
+                        node.id(),
+                        1,
+                        slot.load(),
+                        slot.locality(),
+                        slot.group(),
+                        true,
+                        true,
+                        0,
+                        ShardFailure.getDefaultInstance()));
             }
         }
         Balancer next = balancer(nodes, placed);

@@ -230,12 +230,6 @@ class DeadlineCorrectorTest {
         accept(registry, ShardFleet.register("w"));
         assertThat(Rebalancing.next(registry.store, ShardFleet.NS, NOW_MS + HOUR_MS, 0)
                         .proposals())
-                .isEmpty();
-
-        repair(registry);
-
-        assertThat(Rebalancing.next(registry.store, ShardFleet.NS, NOW_MS + HOUR_MS, 0)
-                        .proposals())
                 .isNotEmpty();
     }
 

@@ -38,7 +38,8 @@ public final class RebalancePolicyHandlers {
                         RebalancePolicyMutationResponse.getDefaultInstance(),
                         request -> REBALANCE_POLICY.refOf(request.getRebalancePolicy()),
                         (request, check) -> check(request.getRebalancePolicy(), check),
-                        (context, request, current) -> Decision.put(request.getRebalancePolicy())),
+                        (context, request, current) -> Decision.put(
+                                RebalancePolicyKind.withDefaults(context, request.getRebalancePolicy(), current))),
                 RecordHandler.changing(
                         REBALANCE_POLICY,
                         DeleteRebalancePolicyRequest.getDefaultInstance(),
@@ -53,6 +54,7 @@ public final class RebalancePolicyHandlers {
                 .meta(FIELD_PREFIX + "meta", policy.getMeta())
                 .knownOrUnset(FIELD_PREFIX + "mode", policy.getMode())
                 .knownOrUnset(FIELD_PREFIX + "owners", policy.getOwners())
+                .knownOrUnset(FIELD_PREFIX + "clusters", policy.getClusters())
                 .text(FIELD_PREFIX + "description", policy.getDescription())
                 .that(
                         policy.getStrategyId().isEmpty()

@@ -1,13 +1,19 @@
 package io.meshkit.domain.rebalance.policy;
 
+import io.meshkit.domain.departures.WorkerDepartures;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.v1.ClusterChoice;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines how rebalance policies are stored, keyed by namespace. A policy determines which nodes may own the
@@ -31,6 +37,29 @@ public final class RebalancePolicyKind extends AbstractRecordKind<RebalancePolic
     public void register(HandlerTable handlers) {
         handlers.addMutations(RebalancePolicyHandlers.all());
         handlers.addQueries(RebalancePolicyQueries.all());
+    }
+
+    /** Fills in the choice of clusters. A stored policy keeps its own, so that only its owner's choice moves shards. */
+    public static RebalancePolicy withDefaults(
+            CommandContext context, RebalancePolicy policy, @Nullable RebalancePolicy current) {
+        if (policy.getClusters() != ClusterChoice.CLUSTER_CHOICE_UNSPECIFIED
+                || context.featureLevel() < FeatureLevel.SHARD_REPORTS) {
+            return policy;
+        }
+        return policy.toBuilder()
+                .setClusters(current == null ? ClusterChoice.CLUSTER_CHOICE_BEST : current.getClusters())
+                .build();
+    }
+
+    @Override
+    public void onChange(
+            CommandContext context,
+            RecordRef<RebalancePolicy> ref,
+            @Nullable RebalancePolicy before,
+            @Nullable RebalancePolicy after) {
+        if (after == null && context.featureLevel() >= FeatureLevel.SHARD_REPORTS) {
+            WorkerDepartures.clear(context, ref.name());
+        }
     }
 
     @Override
