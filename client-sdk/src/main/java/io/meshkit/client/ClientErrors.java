@@ -264,6 +264,13 @@ final class ClientErrors {
                 "Use a positive number, or 0 for no limit.");
     }
 
+    static RegistryException restartWindowWithoutNodeId() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the worker has a restart window, but no node id",
+                "Call withNodeId() with an id that the next process will have too, such as the name of a StatefulSet's pod.");
+    }
+
     static RegistryException workerReplaced(String nodeId) {
         return RegistryException.of(
                 ErrorCode.ALREADY_EXISTS,

@@ -9,10 +9,24 @@ import java.util.concurrent.CompletionStage;
  */
 public interface ShardHandler {
     /**
+     * Called before {@link #acquired}, to do what takes long and changes nothing, such as loading a cache. If the shard
+     * is moving, its old holder serves it until this method returns, so what is loaded here may be outdated by then.
+     * Each call that returns is followed by {@code acquired} or by {@link #discard}.
+     *
+     * @throws Exception if this process cannot serve the shard, with the same result as in {@code acquired}
+     * @see ShardOwnerOptions#withPrepareTimeout
+     */
+    default void prepare(IncomingShard shard) throws Exception {}
+
+    /** Called if this process will not acquire a shard that it has prepared. Free what {@link #prepare} has loaded. */
+    default void discard(IncomingShard shard) throws Exception {}
+
+    /**
      * Called when this process has acquired the shard. Start working on it, and return.
      *
-     * @throws Exception if the work did not start. It is logged, and the shard is released and claimed again after a
-     *     pause
+     * @throws Exception if the work did not start. It is logged, and its message is shown to operators. The shard is
+     *     tried again after a pause, and moves to another worker if it keeps failing here
+     * @see ShardOwnerOptions#withStartTimeout
      */
     void acquired(OwnedShard shard) throws Exception;
 

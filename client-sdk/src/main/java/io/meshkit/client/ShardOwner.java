@@ -11,6 +11,7 @@ import io.meshkit.client.internal.shards.PeerReference;
 import io.meshkit.client.internal.shards.ShardClaims;
 import io.meshkit.client.internal.shards.ShardFeed;
 import io.meshkit.client.internal.shards.ShardSlots;
+import io.meshkit.client.internal.shards.SlotReports;
 import io.meshkit.client.internal.shards.WorkerEventLoop;
 import io.meshkit.client.internal.shards.WorkerLease;
 import io.meshkit.client.internal.supervision.Callback;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardOwner implements BackgroundTask, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
     private static final int TICKS_PER_TTL = 20;
+    private static final long TICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int WORKERS_MAX = 500;
     /**
      * After the worker retires (asks for its shards to be moved), this long without a change means that no other worker
@@ -60,6 +62,9 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
 
     private static final Duration REMOVE_TIMEOUT = Duration.ofSeconds(1);
 
+    /** A process that has taken over the peer id is running, and needs only to repeat its registration. */
+    private static final Duration SUCCESSOR_WINDOW = Duration.ofSeconds(10);
+
     private final OwnerContext context;
     private final PeerReference peer;
     private final ShardOwnerOptions options;
@@ -72,6 +77,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     /** The watch that passes changes of this worker's shards to {@link #slots}. */
     private final ShardFeed feed;
 
+    private final ShardClaims claims;
     private final WorkerLease lease;
     private final Supervision supervision;
     private final Supervision peerSupervision;
@@ -141,7 +147,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         this.eventLoop = new WorkerEventLoop(context);
         this.threads = new HandlerThreads(context.callbacks(), context::schedule);
         IdempotentRetry calls = new IdempotentRetry(context, eventLoop, supervision, options.leaseTtl());
-        ShardClaims claims = new ShardClaims(eventLoop, calls, namespace, peer.peerId());
+        this.claims = new ShardClaims(eventLoop, calls, namespace, peer.peerId());
         this.lease = new WorkerLease(
                 context,
                 eventLoop,
@@ -157,6 +163,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
                 supervision,
                 new HandlerCalls(handler, threads, eventLoop),
                 claims,
+                new SlotReports(claims, options.startTimeout(), options.prepareTimeout()),
                 heldShards,
                 lease::refused,
                 () -> tick(false));
@@ -222,6 +229,11 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
 
     private final class LeaseEvents implements WorkerLease.Events {
         @Override
+        public void registered(Worker record) {
+            claims.onWorker(record);
+        }
+
+        @Override
         public void resumed(long leaseId, LeaseGuard leaseGuard) {
             if (state == State.REGISTERING) {
                 transitionTo(State.WORKING);
@@ -280,7 +292,8 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
             lease.register();
         }
         if (reschedule) {
-            eventLoop.schedule(this::tick, options.leaseTtl().toNanos() / TICKS_PER_TTL);
+            eventLoop.schedule(
+                    this::tick, Math.min(TICK_NANOS_MAX, options.leaseTtl().toNanos() / TICKS_PER_TTL));
         }
     }
 
@@ -321,7 +334,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         transitionTo(State.CLOSING);
         closingNanos = context.nanoTime();
         slots.stopClaiming();
-        if (slots.busyCount() == 0 || !lease.isHeld()) {
+        if (slots.busyCount() == 0 || !lease.isHeld() || !restartWindow().isZero()) {
             releaseShards();
             return;
         }
@@ -377,7 +390,15 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         feed.close();
         // Removing the worker ends all its claims, so no releases are needed.
         slots.leaseEnded();
-        lease.remove(REMOVE_TIMEOUT, () -> context.background().execute(this::finish));
+        lease.remove(restartWindow(), REMOVE_TIMEOUT, () -> context.background().execute(this::finish));
+    }
+
+    /** Returns how long the shards should wait for the next process with this node id, instead of moving. */
+    private Duration restartWindow() {
+        if (!claims.acceptsReports()) {
+            return Duration.ZERO;
+        }
+        return peer.isReplaced() ? SUCCESSOR_WINDOW : options.restartWindow();
     }
 
     private void finish() {
@@ -405,6 +426,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
                 lease.close();
                 threads.removeThreadLimit();
                 slots.suspend();
+                slots.stopClaiming();
                 transitionTo(State.CLOSED);
                 closed.countDown();
                 removeIfAbandonedAndIdle();
@@ -425,7 +447,8 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
      * Hands the shards over, and waits until that is done. The worker keeps serving each shard until another worker
      * takes it over. If none does in time, it releases the shard anyway. Never fails. If a handler has not stopped
      * within {@link ShardOwnerOptions#withCloseWithin the time limit}, this process keeps the shard until the handler
-     * stops, or until the client is closed and the lease expires.
+     * stops, or until the client is closed and the lease expires. With a {@linkplain ShardOwnerOptions#withRestartWindow
+     * restart window}, the shards are released at once, and wait for the next process.
      */
     @Override
     public void close() {

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /**
  * The options of a {@link ShardOwner}, the worker that processes the shards (units of work) that the registry assigns
  * to this process. {@link MeshKitClient#own} starts one. The options cover its identity, lease, share of the load and
- * shutdown time. A worker belongs to a peer, the registry's record of a service instance, and registers that peer
+ * time limits. A worker belongs to a peer, the registry's record of a service instance, and registers that peer
  * itself unless the application has a {@link ServiceRegistration}. Immutable; each {@code with} method returns a
  * modified copy.
  */
@@ -27,43 +27,55 @@ public final class ShardOwnerOptions {
     public static final ShardOwnerOptions DEFAULT = new ShardOwnerOptions(
             Worker.getDefaultInstance(),
             Peer.newBuilder().setRole("worker").build(),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(30),
+            new Times(
+                    Duration.ofSeconds(10),
+                    Duration.ofSeconds(30),
+                    Duration.ofSeconds(30),
+                    Duration.ofMinutes(5),
+                    Duration.ZERO),
             state -> {});
 
     private static final double WEIGHT_MIN = 0.001;
     private static final double WEIGHT_MAX = 1_000;
+    private static final Duration RESTART_WINDOW_MAX = Duration.ofMinutes(10);
+
+    /** A longer timeout never ends either, and would overflow in nanoseconds. */
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
     private final Worker worker;
     private final Peer peer;
-    private final Duration leaseTtl;
-    private final Duration closeWithin;
+    private final Times times;
     private final Consumer<ShardOwner.State> stateListener;
 
-    private ShardOwnerOptions(
-            Worker worker,
-            Peer peer,
+    private record Times(
             Duration leaseTtl,
             Duration closeWithin,
-            Consumer<ShardOwner.State> stateListener) {
+            Duration startTimeout,
+            Duration prepareTimeout,
+            Duration restartWindow) {}
+
+    private ShardOwnerOptions(Worker worker, Peer peer, Times times, Consumer<ShardOwner.State> stateListener) {
         this.worker = worker;
         this.peer = peer;
-        this.leaseTtl = leaseTtl;
-        this.closeWithin = closeWithin;
+        this.times = times;
         this.stateListener = stateListener;
     }
 
     private ShardOwnerOptions copyWith(Worker.Builder builder) {
-        return new ShardOwnerOptions(builder.build(), peer, leaseTtl, closeWithin, stateListener);
+        return new ShardOwnerOptions(builder.build(), peer, times, stateListener);
+    }
+
+    private ShardOwnerOptions copyWith(Times newTimes) {
+        return new ShardOwnerOptions(worker, peer, newTimes, stateListener);
     }
 
     private ShardOwnerOptions copyWith(Peer.Builder builder) {
-        return new ShardOwnerOptions(worker, builder.build(), leaseTtl, closeWithin, stateListener);
+        return new ShardOwnerOptions(worker, builder.build(), times, stateListener);
     }
 
     /**
-     * Sets the peer id under which the process owns shards. A process that restarts in time with the same id keeps its
-     * shards. The default is the id of the client's only {@link ServiceRegistration}, or else the host name with a
+     * Sets the peer id under which the process owns shards. If the process dies, one that starts with the same id
+     * before the lease expires gets its shards back; for a planned restart, see {@link #withRestartWindow}. The default is the id of the client's only {@link ServiceRegistration}, or else the host name with a
      * random suffix.
      */
     public ShardOwnerOptions withNodeId(String nodeId) {
@@ -75,7 +87,7 @@ public final class ShardOwnerOptions {
      * them when two thirds of that time have passed.
      */
     public ShardOwnerOptions withLeaseTtl(Duration leaseTtl) {
-        return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin, stateListener);
+        return copyWith(new Times(leaseTtl, closeWithin(), startTimeout(), prepareTimeout(), restartWindow()));
     }
 
     /** Sets the worker's share of the load relative to other workers, from 0.001 to 1000. Default: 1. */
@@ -97,8 +109,7 @@ public final class ShardOwnerOptions {
                 peer.toBuilder()
                         .setMeta(RecordMeta.newBuilder(peer.getMeta()).putLabels(key, value))
                         .build(),
-                leaseTtl,
-                closeWithin,
+                times,
                 stateListener);
     }
 
@@ -110,7 +121,7 @@ public final class ShardOwnerOptions {
         return copyWith(peer.toBuilder().setRegion(region));
     }
 
-    /** Sets the zone of the peer that the worker registers; see {@link #withRegion}. Shards are spread across zones. */
+    /** Sets the zone of the peer that the worker registers; see {@link #withRegion}. A namespace with fewer shards than workers spreads them across the zones. */
     public ShardOwnerOptions withZone(String zone) {
         return copyWith(peer.toBuilder().setZone(zone));
     }
@@ -132,15 +143,46 @@ public final class ShardOwnerOptions {
      * until another worker takes over; then it releases the rest.
      */
     public ShardOwnerOptions withCloseWithin(Duration closeWithin) {
-        if (closeWithin.isZero() || closeWithin.isNegative()) {
-            throw new IllegalArgumentException("closeWithin must be positive: " + closeWithin);
+        requirePositive("closeWithin", closeWithin);
+        return copyWith(new Times(leaseTtl(), closeWithin, startTimeout(), prepareTimeout(), restartWindow()));
+    }
+
+    /**
+     * Sets how long {@link ShardHandler#acquired} may take before the start counts as failed, and the shard can move to
+     * another worker. The limit grows to twice the longest start that has succeeded in this process. Default: 30 s.
+     */
+    public ShardOwnerOptions withStartTimeout(Duration startTimeout) {
+        requirePositive("startTimeout", startTimeout);
+        return copyWith(new Times(leaseTtl(), closeWithin(), startTimeout, prepareTimeout(), restartWindow()));
+    }
+
+    /** Sets how long {@link ShardHandler#prepare} may take before the start counts as failed. Default: 5 minutes. */
+    public ShardOwnerOptions withPrepareTimeout(Duration prepareTimeout) {
+        requirePositive("prepareTimeout", prepareTimeout);
+        return copyWith(new Times(leaseTtl(), closeWithin(), startTimeout(), prepareTimeout, restartWindow()));
+    }
+
+    /**
+     * Sets how long the shards wait for the next process with the same {@linkplain #withNodeId node id} after this one
+     * has closed, at most 10 minutes. Nobody serves them meanwhile, but a rolling restart moves none of them. Default:
+     * zero, which hands them over to other workers.
+     */
+    public ShardOwnerOptions withRestartWindow(Duration restartWindow) {
+        if (restartWindow.isNegative() || restartWindow.compareTo(RESTART_WINDOW_MAX) > 0) {
+            throw new IllegalArgumentException("restartWindow must be between 0 and 10 minutes: " + restartWindow);
         }
-        return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin, stateListener);
+        return copyWith(new Times(leaseTtl(), closeWithin(), startTimeout(), prepareTimeout(), restartWindow));
+    }
+
+    private static void requirePositive(String name, Duration duration) {
+        if (duration.isZero() || duration.isNegative()) {
+            throw new IllegalArgumentException(name + " must be positive: " + duration);
+        }
     }
 
     /** Sets a listener that receives each new {@link ShardOwner#state}, in order. It may block. */
     public ShardOwnerOptions withStateListener(Consumer<ShardOwner.State> listener) {
-        return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin, Objects.requireNonNull(listener));
+        return new ShardOwnerOptions(worker, peer, times, Objects.requireNonNull(listener));
     }
 
     /** Throws INVALID_REQUEST if an option is outside the range that its method documents. */
@@ -148,7 +190,10 @@ public final class ShardOwnerOptions {
         if (!worker.getNodeId().isEmpty()) {
             Requests.requireId("node id", worker.getNodeId());
         }
-        Requests.requireTtl(leaseTtl);
+        Requests.requireTtl(leaseTtl());
+        if (!restartWindow().isZero() && worker.getNodeId().isEmpty()) {
+            throw ClientErrors.restartWindowWithoutNodeId();
+        }
         double weight = worker.getWeight();
         boolean isWeightValid = weight == 0 || (weight >= WEIGHT_MIN && weight <= WEIGHT_MAX);
         if (!isWeightValid) {
@@ -174,10 +219,26 @@ public final class ShardOwnerOptions {
     }
 
     Duration leaseTtl() {
-        return leaseTtl;
+        return times.leaseTtl();
     }
 
     Duration closeWithin() {
-        return closeWithin;
+        return times.closeWithin();
+    }
+
+    Duration startTimeout() {
+        return limited(times.startTimeout());
+    }
+
+    Duration prepareTimeout() {
+        return limited(times.prepareTimeout());
+    }
+
+    private static Duration limited(Duration timeout) {
+        return timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
+    }
+
+    Duration restartWindow() {
+        return times.restartWindow();
     }
 }

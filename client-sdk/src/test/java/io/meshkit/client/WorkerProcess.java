@@ -157,6 +157,11 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerReference {
         return world.nanoTime();
     }
 
+    @Override
+    public double random() {
+        return world.random.nextDouble();
+    }
+
     private static long backoffNanos(int round) {
         return Math.min(1_000, 20L << Math.min(round, 6)) * MS;
     }

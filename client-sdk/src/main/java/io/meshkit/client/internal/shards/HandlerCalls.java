@@ -1,5 +1,6 @@
 package io.meshkit.client.internal.shards;
 
+import io.meshkit.client.IncomingShard;
 import io.meshkit.client.OwnedShard;
 import io.meshkit.client.ShardHandler;
 import io.meshkit.client.internal.threads.ApplicationCode;
@@ -10,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Invokes the application's {@link ShardHandler} when a worker acquires, releases or loses a shard. The handler runs on
+ * Invokes the application's {@link ShardHandler} when a worker prepares, acquires, releases or loses a shard. The handler runs on
  * separate threads because it may block, and each outcome is passed back to the worker's serial event loop.
  */
 public final class HandlerCalls {
@@ -26,6 +27,14 @@ public final class HandlerCalls {
     }
 
     /** Calls the handler, and passes what it threw, or null, to the callback. */
+    void prepare(IncomingShard shard, Consumer<@Nullable Throwable> callback) {
+        call(() -> handler.prepare(shard), callback);
+    }
+
+    void discard(IncomingShard shard, Consumer<@Nullable Throwable> callback) {
+        call(() -> handler.discard(shard), callback);
+    }
+
     void acquired(OwnedShard shard, Consumer<@Nullable Throwable> callback) {
         call(() -> handler.acquired(shard), callback);
     }

@@ -29,6 +29,11 @@ public final class HeldShard implements OwnedShard {
         ended = true;
     }
 
+    /** Returns how long the shard must stay claimed after it has {@linkplain #end ended}, if the handler may still run. */
+    long safetyMarginNanos() {
+        return leaseGuard.marginNanos();
+    }
+
     @Override
     public String namespace() {
         return record.getNamespace();

@@ -37,6 +37,10 @@ public final class LeaseGuard {
         return false;
     }
 
+    long marginNanos() {
+        return marginNanos;
+    }
+
     void invalidate() {
         invalid = true;
     }

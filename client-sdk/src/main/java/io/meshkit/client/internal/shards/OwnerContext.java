@@ -29,6 +29,9 @@ public interface OwnerContext {
     /** Returns a monotonic time in nanoseconds, from the same clock that lease keep-alives use. */
     long nanoTime();
 
+    /** Returns a random number from 0 to 1, excluding 1. */
+    double random();
+
     /** Starts sending keep-alives for a lease whose request was sent at {@code sentNanos}. */
     LeaseHandle keepAlive(long id, Duration ttl, long sentNanos, LeaseListener listener, Supervision supervision);
 

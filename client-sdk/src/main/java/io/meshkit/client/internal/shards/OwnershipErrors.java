@@ -4,7 +4,6 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.TaskErrors;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** The errors of a worker and of the shards that it holds. */
 final class OwnershipErrors {
@@ -15,11 +14,12 @@ final class OwnershipErrors {
                 ErrorCode.LEASE_EXPIRED, shard + " is no longer owned by this worker", "Stop working on the shard.");
     }
 
-    static RegistryException slowHandler(@Nullable HeldShard shard, String activity, long nanos) {
+    static RegistryException slowHandler(String shardId, String activity, long nanos) {
         return RegistryException.of(
                 ErrorCode.DEADLINE_EXCEEDED,
-                shard + ": " + activity + " has not finished after " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s",
-                "Take a thread dump to see where it is blocked. No other worker can take the shard meanwhile.");
+                "shard " + shardId + ": " + activity + " has not finished after "
+                        + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s",
+                "Take a thread dump to see where it is blocked.");
     }
 
     static RegistryException nodeIdInUse(String worker, RegistryException rejection) {
@@ -40,7 +40,7 @@ final class OwnershipErrors {
                         + " the registry and the credential, and look for long pauses of this process.");
     }
 
-    static RegistryException handlerThrew(String method, HeldShard shard, Throwable thrown) {
+    static RegistryException handlerThrew(String method, Object shard, Throwable thrown) {
         return TaskErrors.thrownBy("the application's ShardHandler." + method + "() for " + shard, thrown);
     }
 }

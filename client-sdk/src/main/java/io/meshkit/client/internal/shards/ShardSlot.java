@@ -3,8 +3,8 @@ package io.meshkit.client.internal.shards;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardHolder;
+import io.meshkit.v1.ShardReport;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +69,9 @@ final class ShardSlot {
     long releasedEpoch = NO_EPOCH;
     /** The time until which the claim is deferred because another worker holds the shard. */
     long claimDeferredUntilNanos;
+    /** True if the shard was reassigned, and this worker keeps it for as long as its new owner is preparing it. */
+    boolean newOwnerIsPreparing;
+
     /** If the shard was reassigned, the time until which this worker keeps it while awaiting the new owner's claim. */
     @Nullable
     Long retainUntilNanos;
@@ -77,19 +80,40 @@ final class ShardSlot {
 
     int failures;
 
+    /** True from a failed start until a successful one. */
+    boolean hasFailedStart;
+
+    /** Why the start has failed, until the release that carries this report is confirmed. */
+    @Nullable
+    ShardReport failure;
+
+    /** The last report about {@link #call}, so that it is sent only once. */
+    @Nullable
+    ShardReport lastReport;
+
+    /** The handler's unfinished call. It can outlast a claim: a preparation precedes one, and a stuck call is left behind. */
+    @Nullable
+    HandlerCall call;
+
+    /** Set from the call of {@code prepare} until that of {@code acquired} or {@code discard}. */
+    @Nullable
+    Preparation preparation;
+
     /**
-     * The life cycle of a shard in a worker. CLAIMING and RELEASING wait for the registry. STARTING, STOPPING and
+     * The life cycle of a shard in a worker. CLAIMING and RELEASING wait for the registry. CLAIMED waits for the preparation. STARTING, STOPPING and
      * LOSING wait for the handler's {@code acquired}, {@code released} and {@code lost} methods, and DRAINING waits for
-     * the stage that {@code released} returned. In STOPPED, the work has ended but the shard is not yet released.
+     * the stage that {@code released} returned. ABANDONING waits for the safety margin after a call that is stuck. In STOPPED, the work has ended but the shard is not yet released.
      */
     enum Phase {
         FREE(""),
         CLAIMING(""),
+        CLAIMED(""),
         STARTING("ShardHandler.acquired()"),
         SERVING(""),
         STOPPING("ShardHandler.released()"),
         DRAINING("the CompletionStage of ShardHandler.released()"),
         LOSING("ShardHandler.lost()"),
+        ABANDONING(""),
         STOPPED(""),
         RELEASING("");
 
@@ -106,7 +130,11 @@ final class ShardSlot {
 
         /** Returns true if application code is working on the shard. */
         boolean isBusy() {
-            return this == SERVING || !handlerActivity.isEmpty();
+            return this == SERVING || this == ABANDONING || !handlerActivity.isEmpty();
+        }
+
+        boolean holdsClaim() {
+            return this != FREE && this != CLAIMING;
         }
     }
 
@@ -131,6 +159,7 @@ final class ShardSlot {
     void recordClaim(long leaseId, long holderEpoch) {
         lease = leaseId;
         epoch = holderEpoch;
+        lastReport = null;
     }
 
     HeldShard shard() {
@@ -143,8 +172,13 @@ final class ShardSlot {
                 && slowReport == null
                 && nowNanos - phaseStartNanos > SLOW_HANDLER_NANOS) {
             slowReport = supervision.part();
-            slowReport.degraded(OwnershipErrors.slowHandler(shard, phase.handlerActivity(), SLOW_HANDLER_NANOS));
+            slowReport.degraded(OwnershipErrors.slowHandler(id, phase.handlerActivity(), SLOW_HANDLER_NANOS));
         }
+    }
+
+    /** Returns true if the handler is preparing the shard, and the result is still wanted. */
+    boolean isPreparing() {
+        return call != null && preparation != null && !preparation.isCancelled();
     }
 
     /** Returns true if the record predates this worker's last release, or a claim for it was rejected. */
@@ -153,7 +187,7 @@ final class ShardSlot {
     }
 
     boolean isAwaitingNewOwner(long nowNanos) {
-        return retainUntilNanos != null && retainUntilNanos - nowNanos > 0;
+        return retainUntilNanos != null && (newOwnerIsPreparing || retainUntilNanos - nowNanos > 0);
     }
 
     /** Returns true if it is too early to claim the shard. */
@@ -165,10 +199,10 @@ final class ShardSlot {
      * Records a failure, and returns the retry delay. It doubles from 1 s to 64 s, and jitter shortens it by up to
      * half.
      */
-    long recordFailure(long nowNanos) {
+    long recordFailure(OwnerContext context) {
         long pauseNanos = BACKOFF_MIN_NANOS << Math.min(failures++, DOUBLINGS_MAX);
-        pauseNanos -= ThreadLocalRandom.current().nextLong(pauseNanos / 2);
-        backoffUntilNanos = nowNanos + pauseNanos;
+        pauseNanos -= (long) (context.random() * pauseNanos / 2);
+        backoffUntilNanos = context.nanoTime() + pauseNanos;
         return pauseNanos;
     }
 }

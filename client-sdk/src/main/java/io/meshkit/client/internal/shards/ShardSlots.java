@@ -1,12 +1,16 @@
 package io.meshkit.client.internal.shards;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.shards.HandlerCall.Method;
 import io.meshkit.client.internal.shards.ShardSlot.Phase;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardClaimOutcome;
+import io.meshkit.v1.ShardFailure;
 import io.meshkit.v1.ShardHolder;
 import io.meshkit.v1.ShardStatus;
+import io.meshkit.v1.ShardWorkState;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +26,13 @@ import org.jspecify.annotations.Nullable;
  * them. The registry assigns each shard an owner; the holder is the worker whose claim is in force, and the epoch is the fencing token of the assignment. A slot is this worker's state for one shard. Every event ends in {@link #reconcile}, which takes a shard's next step. Used only on the worker's event loop.
  *
  * <pre>
- *   FREE ─ claim ─► CLAIMING ─ held ─► STARTING ─► SERVING ─ shard was reassigned ─► STOPPING ─► DRAINING ─┐
- *    ▲                                                └───── lease expiring ───────► LOSING ◄──────┘      │
- *    └───────────── released ◄─ RELEASING ◄─ STOPPED ◄──────────────────────────────────┴─────────────────┘
+ *   FREE ─► CLAIMING ─► CLAIMED ─ prepared ─► STARTING ─► SERVING ─ reassigned ─► STOPPING ─► DRAINING ─┐
+ *    ▲                                           │           └─ lease expiring ─► LOSING ◄───────┘      │
+ *    │                                           └─ overdue and reassigned ─► ABANDONING ◄┘             │
+ *    └─ released ◄─ RELEASING ◄─ STOPPED ◄────────────────────────────────────────┴─────────────────────┘
  * </pre>
+ *
+ * <p>A shard that another worker serves is prepared before the claim, because the claim makes that worker stop.
  */
 public final class ShardSlots {
     /** Applications configure the log of this package under the name of its public class. */
@@ -39,11 +47,15 @@ public final class ShardSlots {
      */
     private static final long NEW_OWNER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
+    /** While starts fail, one shard is retried at least this often, whatever the backoff of each. */
+    private static final long START_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final OwnerContext context;
     private final WorkerEventLoop eventLoop;
     private final Supervision supervision;
     private final HandlerCalls handler;
     private final ShardClaims claims;
+    private final SlotReports reports;
     private final ConcurrentMap<String, HeldShard> heldShards;
     private final BiConsumer<Long, @Nullable RegistryException> onRejected;
     private final Runnable onIdle;
@@ -55,6 +67,11 @@ public final class ShardSlots {
     private int busyCount;
     private int releasingCount;
     private long lastChangeNanos;
+
+    /** When a start last failed or was retried. */
+    private long lastFailedStartNanos;
+
+    private boolean hasFailedSinceLastStart;
 
     /**
      * Creates the state machine without a lease.
@@ -69,6 +86,7 @@ public final class ShardSlots {
             Supervision supervision,
             HandlerCalls handler,
             ShardClaims claims,
+            SlotReports reports,
             ConcurrentMap<String, HeldShard> heldShards,
             BiConsumer<Long, @Nullable RegistryException> onRejected,
             Runnable onIdle) {
@@ -77,6 +95,7 @@ public final class ShardSlots {
         this.supervision = supervision;
         this.handler = handler;
         this.claims = claims;
+        this.reports = reports;
         this.heldShards = heldShards;
         this.onRejected = onRejected;
         this.onIdle = onIdle;
@@ -107,12 +126,14 @@ public final class ShardSlots {
             if (slot.phase == Phase.CLAIMING || slot.phase == Phase.RELEASING) {
                 enter(slot, Phase.FREE);
             }
+            slot.lastReport = null;
         }
         reconcileAll();
     }
 
     public void stopClaiming() {
         claimingEnabled = false;
+        reconcileAll();
     }
 
     public void releaseAll() {
@@ -129,6 +150,10 @@ public final class ShardSlots {
         slot.assignedRecord = record.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE ? record : null;
         if (slot.shard != null) {
             slot.shard.update(record);
+        }
+        if (record.getLastFailure().getKind() == ShardFailure.Kind.CRASH) {
+            // The crash of the previous holder may have replaced what this worker has reported.
+            slot.lastReport = null;
         }
         slot.retainUntilNanos = null;
         slot.claimDeferredUntilNanos = lastChangeNanos;
@@ -149,9 +174,12 @@ public final class ShardSlots {
         if (slot == null) {
             return;
         }
+        boolean hasPreparationEnded =
+                slot.newOwnerIsPreparing && !record.getHolder().getOwnerIsPreparing();
+        slot.newOwnerIsPreparing = record.getHolder().getOwnerIsPreparing();
         if (record.getStatus() != ShardStatus.SHARD_STATUS_ACTIVE) {
             slot.retainUntilNanos = null;
-        } else if (slot.assignedRecord != null) {
+        } else if (slot.assignedRecord != null || hasPreparationEnded) {
             slot.retainUntilNanos = lastChangeNanos + NEW_OWNER_TIMEOUT_NANOS;
             eventLoop.schedule(() -> reconcile(slot), NEW_OWNER_TIMEOUT_NANOS);
         }
@@ -209,13 +237,31 @@ public final class ShardSlots {
         return handingOver ? 0 : now - lastChangeNanos;
     }
 
-    /** Reports slow handlers, and confirms claims that predate a failover. Must be called periodically. */
+    /** Deals with slow handlers and failed starts, and confirms claims that predate a failover. Must be called periodically. */
     public void checkPeriodically() {
         long now = context.nanoTime();
         for (ShardSlot slot : slots.values()) {
             slot.reportIfSlow(now);
+            reports.check(slot, now);
+            abandonIfStuck(slot);
             confirm(slot);
         }
+        if (hasFailedSinceLastStart && now - lastFailedStartNanos >= START_RETRY_NANOS) {
+            lastFailedStartNanos = now;
+            failedSlots()
+                    .min(Comparator.comparingLong(slot -> slot.phaseStartNanos - now))
+                    .ifPresent(this::retryNow);
+        }
+    }
+
+    private Stream<ShardSlot> failedSlots() {
+        return slots.values().stream()
+                .filter(slot -> slot.hasFailedStart && slot.phase == Phase.FREE && slot.call == null);
+    }
+
+    private void retryNow(ShardSlot slot) {
+        slot.backoffUntilNanos = context.nanoTime();
+        reconcile(slot);
     }
 
     /**
@@ -239,6 +285,11 @@ public final class ShardSlots {
                 onRejected.accept(currentLeaseId, rejection);
             } else if (isHeld && outcome.getEpoch() == shard.epoch()) {
                 slot.failoversAtClaim = failovers;
+                // The failover may have lost the reports too.
+                slot.lastReport = null;
+                if (slot.phase == Phase.SERVING) {
+                    reports.started(slot.id, slot.epoch, 0);
+                }
             } else {
                 if (isHeld) {
                     slot.recordClaim(currentLeaseId, outcome.getEpoch());
@@ -276,8 +327,14 @@ public final class ShardSlots {
     private void reconcile(ShardSlot slot) {
         HeldShard shard = slot.shard;
         boolean lost = shard != null && !shard.isOwned();
+        if (slot.assignedRecord == null
+                || !claimingEnabled
+                || (slot.preparation != null && slot.preparation.isCancelled())) {
+            cancelPreparation(slot);
+        }
         switch (slot.phase) {
             case FREE -> claim(slot);
+            case CLAIMED -> start(slot);
             case SERVING -> {
                 if (lost) {
                     lose(slot);
@@ -293,7 +350,7 @@ public final class ShardSlots {
             }
             case STOPPED -> release(slot);
             // The operation in progress reconciles the slot when it finishes.
-            case CLAIMING, STARTING, STOPPING, LOSING, RELEASING -> {}
+            case CLAIMING, STARTING, STOPPING, LOSING, ABANDONING, RELEASING -> {}
         }
     }
 
@@ -317,8 +374,10 @@ public final class ShardSlots {
         }
         Shard assignedRecord = slot.assignedRecord;
         if (assignedRecord == null) {
-            slots.remove(slot.id, slot);
-            slot.supervision.close();
+            if (slot.call == null) {
+                slots.remove(slot.id, slot);
+                slot.supervision.close();
+            }
             return;
         }
         if (currentLeaseId == 0
@@ -335,6 +394,14 @@ public final class ShardSlots {
             releaseStrayClaim(assignedRecord);
             return;
         }
+        boolean isServed = isServedByAnother(assignedRecord);
+        if (slot.call != null && (isServed || !slot.isPreparing())) {
+            return;
+        }
+        if (isServed && slot.preparation == null) {
+            prepare(slot, assignedRecord);
+            return;
+        }
         // Each phase change increments the slot's generation, so the callback can detect that it is stale.
         enter(slot, Phase.CLAIMING);
         int generation = slot.generation;
@@ -344,6 +411,13 @@ public final class ShardSlots {
                 onClaimOutcome(slot, assignedRecord, outcome, rejection);
             }
         });
+    }
+
+    private static boolean isServedByAnother(Shard record) {
+        ShardWorkState state = record.getHolder().getState();
+        return record.getHolder().getAwaitsClaim()
+                && state != ShardWorkState.SHARD_WORK_STATE_PREPARING
+                && state != ShardWorkState.SHARD_WORK_STATE_FAILED;
     }
 
     private void onClaimOutcome(
@@ -356,7 +430,7 @@ public final class ShardSlots {
             onCallRejected(slot, rejection);
         } else if (outcome.getKind() == ShardClaimOutcome.Kind.HELD) {
             slot.recordClaim(currentLeaseId, outcome.getEpoch());
-            start(slot);
+            enter(slot, Phase.CLAIMED);
         } else {
             enter(slot, Phase.FREE);
             if (outcome.getKind() == ShardClaimOutcome.Kind.WAITING) {
@@ -379,41 +453,159 @@ public final class ShardSlots {
         if (rejection != null) {
             slot.supervision.failed(rejection);
         }
-        eventLoop.schedule(() -> reconcile(slot), slot.recordFailure(context.nanoTime()));
+        eventLoop.schedule(() -> reconcile(slot), slot.recordFailure(context));
         onRejected.accept(currentLeaseId, rejection);
     }
 
-    private void start(ShardSlot slot) {
-        LeaseGuard guard = leaseGuard;
-        Shard record = slot.assignedRecord;
-        if (guard == null || !guard.isValid() || record == null || !claimingEnabled) {
-            enter(slot, Phase.STOPPED);
-            return;
-        }
-        HeldShard shard = new HeldShard(record, slot.epoch, guard);
-        slot.shard = shard;
-        slot.reclaimInFlight = false;
-        heldShards.put(slot.id, shard);
-        context.observer().shardHeld(shard.namespace());
-        enter(slot, Phase.STARTING);
-        handler.acquired(shard, thrown -> {
-            if (thrown == null) {
-                slot.failures = 0;
-                slot.supervision.succeeded();
-                enter(slot, Phase.SERVING);
-            } else {
-                long pauseNanos = slot.recordFailure(context.nanoTime());
-                eventLoop.schedule(() -> reconcile(slot), pauseNanos);
-                slot.supervision.failed(OwnershipErrors.handlerThrew("acquired", shard, thrown));
-                onHandlerStopped(slot, shard, false);
+    private HandlerCall begin(ShardSlot slot, Method method) {
+        HandlerCall call = new HandlerCall(method, context.nanoTime());
+        slot.call = call;
+        slot.lastReport = null;
+        return call;
+    }
+
+    private void prepare(ShardSlot slot, Shard record) {
+        Preparation preparation = new Preparation(record);
+        slot.preparation = preparation;
+        HandlerCall call = begin(slot, Method.PREPARE);
+        handler.prepare(preparation, thrown -> {
+            slot.call = null;
+            if (thrown != null) {
+                slot.preparation = null;
+            }
+            Shard current = slot.assignedRecord;
+            if (thrown != null && !preparation.isCancelled() && current != null) {
+                onStartFailed(slot, OwnershipErrors.handlerThrew("prepare", preparation, thrown));
+                if (slot.phase == Phase.CLAIMED) {
+                    slot.failure = SlotReports.threw(slot.id, slot.epoch, call, thrown);
+                    enter(slot, Phase.STOPPED);
+                } else {
+                    claims.report(SlotReports.threw(slot.id, current.getOwnerEpoch(), call, thrown));
+                }
             }
             reconcile(slot);
         });
     }
 
+    /** Discards the preparation as soon as it has finished. */
+    private void cancelPreparation(ShardSlot slot) {
+        Preparation preparation = slot.preparation;
+        if (preparation == null) {
+            return;
+        }
+        preparation.cancel();
+        if (slot.call == null) {
+            slot.preparation = null;
+            begin(slot, Method.DISCARD);
+            handler.discard(preparation, thrown -> {
+                slot.call = null;
+                if (thrown != null) {
+                    slot.supervision.degraded(OwnershipErrors.handlerThrew("discard", preparation, thrown));
+                }
+                reconcile(slot);
+            });
+        }
+    }
+
+    private void start(ShardSlot slot) {
+        LeaseGuard guard = leaseGuard;
+        Shard record = slot.assignedRecord;
+        if (guard == null || !guard.isValid() || slot.lease != currentLeaseId || record == null || !claimingEnabled) {
+            enter(slot, Phase.STOPPED);
+            reconcile(slot);
+            return;
+        }
+        if (slot.call != null) {
+            return;
+        }
+        if (slot.preparation == null) {
+            prepare(slot, record);
+            return;
+        }
+        HeldShard shard = new HeldShard(record, slot.epoch, guard);
+        slot.shard = shard;
+        slot.preparation = null;
+        slot.reclaimInFlight = false;
+        heldShards.put(slot.id, shard);
+        context.observer().shardHeld(shard.namespace());
+        enter(slot, Phase.STARTING);
+        HandlerCall call = begin(slot, Method.ACQUIRED);
+        handler.acquired(shard, thrown -> {
+            slot.call = null;
+            boolean isAbandoned = slot.phase != Phase.STARTING;
+            if (thrown == null) {
+                reports.started(slot.id, shard.epoch(), context.nanoTime() - call.startNanos());
+                onStarted(slot);
+                if (isAbandoned) {
+                    callLost(slot, shard);
+                } else {
+                    enter(slot, Phase.SERVING);
+                }
+            } else {
+                onStartFailed(slot, OwnershipErrors.handlerThrew("acquired", shard, thrown));
+                if (!isAbandoned) {
+                    slot.failure = SlotReports.threw(slot.id, slot.epoch, call, thrown);
+                    onHandlerStopped(slot, shard, false);
+                }
+            }
+            reconcile(slot);
+        });
+    }
+
+    private void onStarted(ShardSlot slot) {
+        boolean hasRecovered = slot.hasFailedStart && hasFailedSinceLastStart;
+        slot.failures = 0;
+        slot.hasFailedStart = false;
+        slot.supervision.succeeded();
+        if (hasRecovered) {
+            // The cause is probably gone for the other shards too.
+            hasFailedSinceLastStart = false;
+            eventLoop.execute(() -> failedSlots().toList().forEach(this::retryNow));
+        }
+    }
+
+    private void onStartFailed(ShardSlot slot, RegistryException error) {
+        slot.hasFailedStart = true;
+        hasFailedSinceLastStart = true;
+        lastFailedStartNanos = context.nanoTime();
+        eventLoop.schedule(() -> reconcile(slot), slot.recordFailure(context));
+        slot.supervision.failed(error);
+    }
+
+    /**
+     * Gives up a shard whose call is stuck, once another worker is waiting for it. The handler loses the shard as it does
+     * when the lease runs out: it is no longer owned, and stays claimed for the same safety margin.
+     */
+    private void abandonIfStuck(ShardSlot slot) {
+        HandlerCall call = slot.call;
+        HeldShard shard = slot.shard;
+        if (call == null || shard == null || (slot.phase != Phase.STARTING && slot.phase != Phase.LOSING)) {
+            return;
+        }
+        long now = context.nanoTime();
+        boolean isWanted = !shard.isOwned() || (slot.assignedRecord == null && !slot.isAwaitingNewOwner(now));
+        // The registry has moved the shard because of the earlier failure, so another attempt is not worth waiting for.
+        boolean isRetry = slot.hasFailedStart && shard.isOwned() && claims.acceptsReports();
+        boolean isOverdue = reports.isOverdue(call, now);
+        if (isWanted && (isOverdue || isRetry)) {
+            shard.end();
+            slot.failure = isOverdue ? reports.timedOut(slot.id, slot.epoch, call) : null;
+            enter(slot, Phase.ABANDONING);
+            eventLoop.schedule(
+                    () -> {
+                        onHandlerStopped(slot, shard, true);
+                        reconcile(slot);
+                    },
+                    shard.safetyMarginNanos());
+        }
+    }
+
     private void stop(ShardSlot slot) {
         HeldShard shard = slot.shard();
         enter(slot, Phase.STOPPING);
+        if (slot.call == null) {
+            begin(slot, Method.RELEASED);
+        }
         handler.released(
                 shard,
                 () -> {
@@ -421,10 +613,11 @@ public final class ShardSlots {
                     reconcile(slot);
                 },
                 thrown -> {
-                    if (slot.shard != shard || slot.phase == Phase.LOSING) {
+                    if (slot.shard != shard || slot.phase == Phase.LOSING || slot.phase == Phase.ABANDONING) {
                         return;
                     }
                     if (thrown == null) {
+                        slot.call = null;
                         slot.supervision.succeeded();
                         onHandlerStopped(slot, shard, false);
                     } else {
@@ -437,7 +630,7 @@ public final class ShardSlots {
                                         stop(slot);
                                     }
                                 },
-                                slot.recordFailure(context.nanoTime()));
+                                slot.recordFailure(context));
                     }
                     reconcile(slot);
                 });
@@ -447,11 +640,19 @@ public final class ShardSlots {
         HeldShard shard = slot.shard();
         shard.end();
         enter(slot, Phase.LOSING);
+        callLost(slot, shard);
+    }
+
+    private void callLost(ShardSlot slot, HeldShard shard) {
+        begin(slot, Method.LOST);
         handler.lost(shard, thrown -> {
+            slot.call = null;
             if (thrown != null) {
                 slot.supervision.degraded(OwnershipErrors.handlerThrew("lost", shard, thrown));
             }
-            onHandlerStopped(slot, shard, true);
+            if (slot.phase == Phase.LOSING) {
+                onHandlerStopped(slot, shard, true);
+            }
             reconcile(slot);
         });
     }
@@ -468,13 +669,14 @@ public final class ShardSlots {
     private void release(ShardSlot slot) {
         if (currentLeaseId == 0 || slot.lease != currentLeaseId) {
             // The claim ended together with its lease.
+            slot.failure = null;
             enter(slot, Phase.FREE);
             reconcile(slot);
             return;
         }
         enter(slot, Phase.RELEASING);
         int generation = slot.generation;
-        claims.release(slot.id, slot.epoch, (outcome, rejection) -> {
+        claims.release(slot.id, slot.epoch, slot.failure, (outcome, rejection) -> {
             if (slot.generation != generation) {
                 return;
             }
@@ -484,6 +686,7 @@ public final class ShardSlots {
             } else {
                 // Remember the released epoch so that it is not claimed again, unless a failover may have lost the
                 // claim.
+                slot.failure = null;
                 slot.releasedEpoch = slot.failoversAtClaim == context.failovers() ? slot.epoch : ShardSlot.NO_EPOCH;
                 enter(slot, Phase.FREE);
                 reconcile(slot);

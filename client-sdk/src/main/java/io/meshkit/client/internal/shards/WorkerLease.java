@@ -59,6 +59,9 @@ public final class WorkerLease {
 
     /** Receives changes of the lease's state on the event loop. */
     public interface Events {
+        /** The registry has created the worker's record. */
+        void registered(Worker record);
+
         /** The lease is valid, and the worker may work on shards. */
         void resumed(long lease, LeaseGuard leaseGuard);
 
@@ -109,6 +112,7 @@ public final class WorkerLease {
         retry.send(OwnershipServiceGrpc.getRegisterWorkerMethod(), request, () -> !closed, (response, rejection) -> {
             if (response != null) {
 
+                events.registered(response.getWorker());
                 adoptLease(response.getWorker().getLease().getId(), sentNanos);
             } else if (rejection != null) {
                 onRegistrationRejected(rejection);
@@ -135,7 +139,7 @@ public final class WorkerLease {
     private void adoptLease(long lease, long sentNanos) {
         if (closed) {
             // The worker was closed while the call was in flight, so remove its record.
-            var unused = sendRemoveWorker(lease, ttl);
+            var unused = sendRemoveWorker(lease, Duration.ZERO, ttl);
             return;
         }
         leaseId = lease;
@@ -246,8 +250,12 @@ public final class WorkerLease {
                 .whenComplete((response, failure) -> eventLoop.execute(() -> callback.accept(failure == null)));
     }
 
-    /** Removes the worker after all work has stopped. If the call fails, the lease expires by itself. */
-    public void remove(Duration timeout, Runnable callback) {
+    /**
+     * Removes the worker after all work has stopped. If the call fails, the lease expires by itself.
+     *
+     * @param restartWindow how long its shards should wait for the next process with its id; may be zero
+     */
+    public void remove(Duration restartWindow, Duration timeout, Runnable callback) {
         close();
         long lease = closedLeaseId;
         closedLeaseId = 0;
@@ -255,7 +263,7 @@ public final class WorkerLease {
             callback.run();
             return;
         }
-        var unused = sendRemoveWorker(lease, timeout)
+        var unused = sendRemoveWorker(lease, restartWindow, timeout)
                 .whenComplete((response, failure) -> eventLoop.execute(() -> {
                     if (failure != null) {
                         LOG.debug("failed to remove {}; its lease will expire", this, failure);
@@ -264,15 +272,16 @@ public final class WorkerLease {
                 }));
     }
 
-    private CompletableFuture<WorkerMutationResponse> sendRemoveWorker(long lease, Duration timeout) {
-        return context.call(
-                OwnershipServiceGrpc.getRemoveWorkerMethod(),
-                RemoveWorkerRequest.newBuilder()
-                        .setNamespace(worker.getNamespace())
-                        .setNodeId(worker.getNodeId())
-                        .setLeaseId(lease)
-                        .build(),
-                timeout);
+    private CompletableFuture<WorkerMutationResponse> sendRemoveWorker(
+            long lease, Duration restartWindow, Duration timeout) {
+        RemoveWorkerRequest.Builder request = RemoveWorkerRequest.newBuilder()
+                .setNamespace(worker.getNamespace())
+                .setNodeId(worker.getNodeId())
+                .setLeaseId(lease);
+        if (!restartWindow.isZero()) {
+            request.setRestartWindow(Durations.fromMillis(restartWindow.toMillis()));
+        }
+        return context.call(OwnershipServiceGrpc.getRemoveWorkerMethod(), request.build(), timeout);
     }
 
     /** Stops sending keep-alives. */
