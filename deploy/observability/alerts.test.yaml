@@ -33,8 +33,7 @@ tests:
       - {series: 'meshkit_leases{job="meshkit", instance="a", state="alive"}', values: '900+0x1440'}
       - {series: 'meshkit_lease_expiries_total{job="meshkit", instance="a"}', values: '0+0x600 3+0x839'}
       - {series: 'meshkit_lease_expiry_guard_engaged{job="meshkit", instance="a"}', values: '0+0x1440'}
-      - {series: 'meshkit_rebalance_shards_unowned{job="meshkit", instance="a"}', values: '0+0x300 40+0x2 0+0x1136'}
-      - {series: 'meshkit_rebalance_state{job="meshkit", instance="a", state="failed"}', values: '0+0x1440'}
+      - {series: 'meshkit_rebalance_namespace_shards_unowned{job="meshkit", instance="a", shard_namespace="orders"}', values: '0+0x300 40+0x2 0+0x1136'}
       - {series: 'omnirelay_tls_certificate_expiry_seconds{job="meshkit", instance="a", endpoint="clients"}', values: '30000000-60x1440'}
       - {series: 'omnirelay_tls_certificate_validity_seconds{job="meshkit", instance="a", endpoint="clients"}', values: '71280000+0x1440'}
       - {series: 'omnirelay_tls_problem{job="meshkit", instance="a", endpoint="clients"}', values: '0+0x500 1+0x2 0+0x936'}
@@ -66,8 +65,6 @@ tests:
       - {series: 'meshkit_leases{job="meshkit", instance="b", state="alive"}', values: '0+0x1440'}
       - {series: 'meshkit_lease_expiries_total{job="meshkit", instance="b"}', values: '0+0x1440'}
       - {series: 'meshkit_lease_expiry_guard_engaged{job="meshkit", instance="b"}', values: '0+0x1440'}
-      - {series: 'meshkit_rebalance_shards_unowned{job="meshkit", instance="b"}', values: '0+0x1440'}
-      - {series: 'meshkit_rebalance_state{job="meshkit", instance="b", state="failed"}', values: '0+0x1440'}
       - {series: 'omnirelay_tls_certificate_expiry_seconds{job="meshkit", instance="b", endpoint="clients"}', values: '30000000-60x1440'}
       - {series: 'omnirelay_tls_certificate_validity_seconds{job="meshkit", instance="b", endpoint="clients"}', values: '71280000+0x1440'}
       - {series: 'omnirelay_tls_problem{job="meshkit", instance="b", endpoint="clients"}', values: '0+0x500 1+0x2 0+0x936'}
@@ -99,8 +96,6 @@ tests:
       - {series: 'meshkit_leases{job="meshkit", instance="c", state="alive"}', values: '0+0x1440'}
       - {series: 'meshkit_lease_expiries_total{job="meshkit", instance="c"}', values: '0+0x1440'}
       - {series: 'meshkit_lease_expiry_guard_engaged{job="meshkit", instance="c"}', values: '0+0x1440'}
-      - {series: 'meshkit_rebalance_shards_unowned{job="meshkit", instance="c"}', values: '0+0x1440'}
-      - {series: 'meshkit_rebalance_state{job="meshkit", instance="c", state="failed"}', values: '0+0x1440'}
       - {series: 'omnirelay_tls_certificate_expiry_seconds{job="meshkit", instance="c", endpoint="clients"}', values: '30000000-60x1440'}
       - {series: 'omnirelay_tls_certificate_validity_seconds{job="meshkit", instance="c", endpoint="clients"}', values: '71280000+0x1440'}
       - {series: 'omnirelay_tls_problem{job="meshkit", instance="c", endpoint="clients"}', values: '0+0x500 1+0x2 0+0x936'}
@@ -373,8 +368,8 @@ tests:
       - {series: 'meshkit_raft_log_entries_total{job="meshkit", instance="a"}', values: '0+600x130'}
       - {series: 'meshkit_records{job="meshkit", instance="a", kind="peer"}', values: '81+0x130'}
       - {series: 'meshkit_records_max{job="meshkit", instance="a", kind="peer"}', values: '100+0x130'}
-      - {series: 'meshkit_rebalance_shards_unowned{job="meshkit", instance="a"}', values: '3+0x130'}
-      - {series: 'meshkit_rebalance_state{job="meshkit", instance="a", state="failed"}', values: '1+0x130'}
+      - {series: 'meshkit_rebalance_namespace_shards_unowned{job="meshkit", instance="a", shard_namespace="orders"}', values: '3+0x130'}
+      - {series: 'meshkit_rebalance_namespace_failed{job="meshkit", instance="a", shard_namespace="orders"}', values: '1+0x130'}
       - {series: 'omnirelay_tls_certificate_expiry_seconds{job="meshkit", instance="a", endpoint="clients"}', values: '16000-60x130'}
       - {series: 'omnirelay_tls_certificate_validity_seconds{job="meshkit", instance="a", endpoint="clients"}', values: '86400+0x130'}
       - {series: 'omnirelay_config_valid{job="meshkit", instance="a"}', values: '0+0x130'}
@@ -416,17 +411,22 @@ tests:
         exp_samples:
           - {labels: '{alertname="MeshkitNodeRestarts"}', value: 1}
 
-  - name: a plan has failed, though every shard has an owner
+  - name: one namespace is abandoned, and later a plan fails in a second and a shard is quarantined in a third
     interval: 1m
     input_series:
       - {series: 'up{job="meshkit", instance="a"}', values: '1+0x800'}
-      - {series: 'meshkit_rebalance_shards_unowned{job="meshkit", instance="a"}', values: '0+0x60'}
-      - {series: 'meshkit_rebalance_state{job="meshkit", instance="a", state="failed"}', values: '1+0x60'}
+      - {series: 'meshkit_rebalance_namespace_shards_unowned{job="meshkit", instance="a", shard_namespace="old"}', values: '8+0x60'}
+      - {series: 'meshkit_rebalance_namespace_failed{job="meshkit", instance="a", shard_namespace="old"}', values: '1+0x60'}
+      - {series: 'meshkit_rebalance_namespace_failed{job="meshkit", instance="a", shard_namespace="mail"}', values: '_x15 1+0x45'}
+      - {series: 'meshkit_rebalance_namespace_failed{job="meshkit", instance="a", shard_namespace="orders"}', values: '_x15 1+0x45'}
+      - {series: 'meshkit_rebalance_shard_quarantined{job="meshkit", instance="a", shard_namespace="orders", shard="s7"}', values: '_x15 1+0x45'}
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, shard_namespace, shard) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
-          - {labels: '{alertname="MeshkitRebalanceFailed"}', value: 1}
+          - {labels: '{alertname="MeshkitRebalanceFailed", shard_namespace="mail"}', value: 1}
+          - {labels: '{alertname="MeshkitShardQuarantined", shard_namespace="orders", shard="s7"}', value: 1}
+          - {labels: '{alertname="MeshkitShardsUnowned", shard_namespace="old"}', value: 1}
 
   - name: an import, a short fence, a failover, and one node that does not reach the other region
     interval: 1m

@@ -202,20 +202,27 @@ groups:
   - name: meshkit-shards
     rules:
       - alert: MeshkitShardsUnowned
-        expr: max by (job) (meshkit_rebalance_shards_unowned) > 0
+        expr: max by (job, shard_namespace) (meshkit_rebalance_namespace_shards_unowned) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} shards of {{ $labels.job }} have no owner"
+          summary: "{{ $value }} shards of namespace {{ $labels.shard_namespace }} in {{ $labels.job }} have no owner"
           runbook_url: docs/alerts.md#meshkitshardsunowned
+      - alert: MeshkitShardQuarantined
+        expr: max by (job, shard_namespace, shard) (meshkit_rebalance_shard_quarantined) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Shard {{ $labels.shard_namespace }}/{{ $labels.shard }} in {{ $labels.job }} seems to crash its workers, and is not served
+          runbook_url: docs/alerts.md#meshkitshardquarantined
       - alert: MeshkitRebalanceFailed
         expr: |
-          max by (job) (meshkit_rebalance_state{state="failed"}) > 0
-          unless max by (job) (meshkit_rebalance_shards_unowned) > 0
+          max by (job, shard_namespace) (meshkit_rebalance_namespace_failed) > 0
+          unless on (job, shard_namespace) meshkit_rebalance_namespace_shards_unowned > 0
+          unless on (job, shard_namespace) meshkit_rebalance_shard_quarantined > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Shards are unserved or a plan has failed in {{ $value }} namespaces of {{ $labels.job }}
+          summary: Shards are unserved or a plan has failed in namespace {{ $labels.shard_namespace }} of {{ $labels.job }}
           runbook_url: docs/alerts.md#meshkitrebalancefailed
 
   - name: meshkit-transport

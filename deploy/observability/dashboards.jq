@@ -123,7 +123,8 @@ def dashboard($title; $panels): {
     shards: dashboard("Shards and rebalancing"; [
         panel("Namespaces by state"; "short"; "As in: omnirelay mesh shards rebalance status"; {
             "{{state}}": "sum by (state) (meshkit_rebalance_state{JOB})"}),
-        panel("Shards that are moving or have no owner"; "short"; "Moving: the holder has not released the shard yet. Without an owner: no worker processes the shard."; {
+        panel("Shards that are moving or not served"; "short"; "Moving: the holder has not released the shard yet. Not served: no worker has started it, or it has no owner."; {
+            "not served": "sum(meshkit_rebalance_shards_unserved{JOB})",
             "moving": "sum(meshkit_rebalance_shards_in_flight{JOB})",
             "without an owner": "sum(meshkit_rebalance_shards_unowned{JOB})"}),
         panel("Duration of plans, 90 %"; "s"; "Plans that finished in the last hour."; {

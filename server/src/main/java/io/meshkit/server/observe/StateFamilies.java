@@ -112,6 +112,23 @@ final class StateFamilies {
                     "meshkit_rebalance_shards_in_flight",
                     "Moving shards that their previous holder has not released yet (leader only)."),
             gauge("meshkit_rebalance_shards_unowned", "Shards without an owner (leader only)."),
+            gauge("meshkit_rebalance_shards_unserved", "Active shards that no worker serves (leader only)."),
+            gauge(
+                            "meshkit_rebalance_namespace_failed",
+                            "1 for a namespace whose state is failed. This and the next three metrics exist only on the leader, for the 100 namespaces whose problems began last.")
+                    .withLabels("shard_namespace"),
+            gauge(
+                            "meshkit_rebalance_namespace_shards_unowned",
+                            "Shards of a namespace that have no owner and are not quarantined.")
+                    .withLabels("shard_namespace"),
+            gauge(
+                            "meshkit_rebalance_namespace_workers_failing",
+                            "Workers of a namespace that fail to start shards, counted up to 10.")
+                    .withLabels("shard_namespace"),
+            gauge(
+                            "meshkit_rebalance_shard_quarantined",
+                            "1 for a shard that seems to crash its workers, for up to 10 shards of a namespace.")
+                    .withLabels("shard_namespace", "shard"),
             histogram("meshkit_rebalance_duration_seconds", "Duration of rebalancing plans."),
             counter("meshkit_rebalance_plan_approvals_total", "Rebalancing plans that were approved."),
             gauge("meshkit_watchers", "Open watches."),

@@ -23,10 +23,12 @@ public final class RebalanceMetrics {
     private static final String STATE_PREFIX = "REBALANCE_STATE_";
 
     private final Map<String, RebalanceStatus> statuses = new ConcurrentHashMap<>();
+    private final NamespaceSeries namespaceSeries;
     private final Counter approvals;
     private final Buckets durations;
 
     public RebalanceMetrics(MetricRegistry registry) {
+        this.namespaceSeries = new NamespaceSeries(registry);
         this.approvals = registry.counter("meshkit_rebalance_plan_approvals_total");
         this.durations = registry.register("meshkit_rebalance_duration_seconds", Buckets.longDurations());
         for (RebalanceState state : RebalanceState.values()) {
@@ -44,19 +46,25 @@ public final class RebalanceMetrics {
         registry.register("meshkit_rebalance_shards_unowned", (Gauge<Number>) () -> statuses.values().stream()
                 .mapToLong(RebalanceStatus::getUnownedShards)
                 .sum());
+        registry.register("meshkit_rebalance_shards_unserved", (Gauge<Number>) () -> statuses.values().stream()
+                .mapToLong(RebalanceStatus::getUnservedShards)
+                .sum());
     }
 
     void updateStatus(RebalanceStatus status) {
         // The per-peer loads are not needed for metrics.
         statuses.put(status.getNamespace(), status.toBuilder().clearLoads().build());
+        namespaceSeries.update(status);
     }
 
     void clearStatus(String namespace) {
         statuses.remove(namespace);
+        namespaceSeries.remove(namespace);
     }
 
     void clearStatus() {
         statuses.clear();
+        namespaceSeries.clear();
     }
 
     void recordApplied(Applied applied) {

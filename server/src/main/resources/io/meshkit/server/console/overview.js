@@ -48,7 +48,7 @@ function problems(live) {
     ...some((services.look()?.services ?? []).filter(ownFinding).sort((a, b) => a.endpoints - b.endpoints),
         each => item(each.endpoints ? 'suspect' : 'left', link('services', {name: each.name}), each.name, ownFinding(each).message),
         'service', link('services', {state: 'findings'})),
-    ...some((balance.look()?.statuses ?? []).filter(each => ['failed', 'plan-pending'].includes(each.state)),
+    ...some((balance.look()?.statuses ?? []).filter(each => ['failed', 'plan-pending'].includes(each.state) || each.failingNodeIds?.length),
         each => item(each.state === 'failed' ? 'left' : 'draining', link('shards', {namespace: each.namespace}), `Shards of ${each.namespace}`, each.detail),
         'namespace', link('shards')),
     ...some(clusters, each => item('suspect', link('mesh', {region: each.region}), each.id, each.ready ? each.state : 'not ready'), 'cluster', link('mesh')),

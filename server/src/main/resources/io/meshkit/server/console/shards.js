@@ -9,9 +9,21 @@ import {rows} from './rows.js';
 import {link, linkWith, place, replace} from './shell.js';
 
 /** A registry may hold a million: only what is shown is kept. */
-const keep = ({namespace, shardId, ownerNodeId, holder, status, ownerEpoch, capacityHint}) => ({
+const keep = ({namespace, shardId, ownerNodeId, holder, lastFailure, status, ownerEpoch, capacityHint}) => ({
   namespace, id: shardId, owner: ownerNodeId, holder: holder?.nodeId ?? '', status, epoch: ownerEpoch, size: capacityHint,
+  work: workOf(ownerNodeId, holder, lastFailure), reason: lastFailure?.reason ?? '',
 });
+
+/** What the workers have reported, unless the shard is being served. */
+function workOf(owner, holder, failure) {
+  if (!owner && parseFloat(failure?.quarantine) > 0) {
+    return 'quarantined';
+  }
+  if (!holder) {
+    return failure?.kind === 'start' ? 'failed' : '';
+  }
+  return ['preparing', 'failed'].includes(holder.state) ? holder.state : '';
+}
 
 let live = null;
 
@@ -20,6 +32,9 @@ const isMoving = shard => shard.holder !== '' && shard.holder !== shard.owner;
 
 const STATES = {
   moving: isMoving,
+  preparing: shard => shard.work === 'preparing',
+  failed: shard => shard.work === 'failed',
+  quarantined: shard => shard.work === 'quarantined',
   unowned: shard => shard.owner === '',
   inactive: shard => shard.status !== 'active',
 };
@@ -93,12 +108,16 @@ function bandsOf(shards, peers) {
 
 const node = id => (id ? html`<a href=${link('mesh', {peer: id})}>${id}</a>` : html`<span class="bad">none</span>`);
 
+const stateOf = shard => (['failed', 'quarantined'].includes(shard.work)
+  ? html`<span class="bad" title=${shard.reason}>${shard.work}</span>`
+  : shard.work || (isMoving(shard) ? 'moving' : shard.status));
+
 const columns = [
   {title: 'Shard', class: 'name', cell: shard => html`<a href=${link('audit', {kind: 'shard', name: `${shard.namespace}/${shard.id}`})} title="Its history">${shard.id}</a>`},
   {title: 'Namespace', class: 'wide', cell: shard => shard.namespace},
   {title: 'Owner', cell: shard => node(shard.owner)},
   {title: 'Worked on by', cell: shard => (isMoving(shard) ? html`<span class="moving">${shard.holder}</span>` : shard.holder || html`<span class="soft">not said</span>`)},
-  {title: 'State', class: 'wide', cell: shard => (isMoving(shard) ? 'moving' : shard.status)},
+  {title: 'State', class: 'wide', cell: stateOf},
   {title: 'Epoch', class: 'number wide', cell: shard => count(shard.epoch)},
 ];
 

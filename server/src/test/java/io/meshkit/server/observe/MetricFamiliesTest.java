@@ -29,7 +29,9 @@ class MetricFamiliesTest {
                 .doesNotMatch(".*_(ms|millis|minutes|hours|days|kb|mb|count|sum|bucket)(_.*)?");
         assertThat(family.name().endsWith("_total")).isEqualTo(family.type() == Type.COUNTER);
         assertThat(family.help()).endsWith(".").doesNotContain("\n", "\\", "\"");
-        assertThat(family.labels()).allMatch(label -> label.matches("[a-z]+")).doesNotContain("le", "quantile");
+        assertThat(family.labels())
+                .allMatch(label -> label.matches("[a-z]+(_[a-z]+)*"))
+                .doesNotContain("le", "quantile");
     }
 
     @Test
