@@ -6,24 +6,20 @@ import io.meshkit.domain.access.RoleKind;
 import io.meshkit.domain.bootstrap.IssuingPolicyKind;
 import io.meshkit.domain.policies.ActionPolicyKind;
 import io.meshkit.domain.quotas.NamespaceQuotaKind;
-import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 import io.meshkit.domain.services.ServiceKind;
 import io.meshkit.v1.GetActionPolicyRequest;
 import io.meshkit.v1.GetIssuingPolicyRequest;
 import io.meshkit.v1.GetQuotaRequest;
-import io.meshkit.v1.GetRebalancePolicyRequest;
 import io.meshkit.v1.GetRoleRequest;
 import io.meshkit.v1.GetServiceRequest;
 import io.meshkit.v1.ListActionPoliciesRequest;
 import io.meshkit.v1.ListIssuingPoliciesRequest;
 import io.meshkit.v1.ListQuotasRequest;
-import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.ListRolesRequest;
 import io.meshkit.v1.ListServicesRequest;
 import io.meshkit.v1.PutActionPolicyRequest;
 import io.meshkit.v1.PutIssuingPolicyRequest;
 import io.meshkit.v1.PutQuotaRequest;
-import io.meshkit.v1.PutRebalancePolicyRequest;
 import io.meshkit.v1.PutRoleRequest;
 import io.meshkit.v1.PutServiceRequest;
 import java.util.List;
@@ -50,13 +46,7 @@ public final class RecordAdapters {
             PutQuotaRequest.getDefaultInstance(),
             GetQuotaRequest.getDefaultInstance(),
             ListQuotasRequest.getDefaultInstance());
-    public static final RecordAdapter REBALANCE_POLICY = new RecordAdapter(
-            RebalancePolicyKind.REBALANCE_POLICY,
-            "rebalancePolicies",
-            "rebalance policy",
-            PutRebalancePolicyRequest.getDefaultInstance(),
-            GetRebalancePolicyRequest.getDefaultInstance(),
-            ListRebalancePoliciesRequest.getDefaultInstance());
+    public static final RecordAdapter REBALANCE_POLICY = new RebalancePolicyAdapter();
     public static final RecordAdapter SERVICE = new RecordAdapter(
             ServiceKind.SERVICE,
             "services",

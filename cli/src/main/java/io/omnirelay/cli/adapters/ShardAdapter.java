@@ -28,7 +28,7 @@ final class ShardAdapter extends RecordAdapter {
 
     @Override
     Set<String> outputOnlyFields() {
-        return Set.of("checksum", "owner_epoch", "holder");
+        return Set.of("checksum", "owner_epoch", "holder", "last_failure");
     }
 
     /** Returns the peers (service instances) that the shard names as its owner and its leader. */

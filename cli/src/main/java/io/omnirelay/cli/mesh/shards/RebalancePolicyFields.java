@@ -1,6 +1,7 @@
 package io.omnirelay.cli.mesh.shards;
 
 import com.google.protobuf.util.Durations;
+import io.meshkit.v1.ClusterChoice;
 import io.meshkit.v1.MaintenanceWindow;
 import io.meshkit.v1.OwnerSource;
 import io.meshkit.v1.RebalanceMode;
@@ -61,6 +62,15 @@ final class RebalancePolicyFields {
             description = "With --owners peers: select only peers of this role. Repeatable.")
     @Nullable
     List<String> peerRoles;
+
+    @Option(
+            names = "--clusters",
+            paramLabel = "CHOICE",
+            description =
+                    "best (the clusters that service discovery prefers) or all (passive ones too). Default: best for a"
+                            + " new policy, and otherwise unchanged.")
+    @Nullable
+    String clusters;
 
     @Option(names = "--strategy", paramLabel = "ID", description = "The placement strategy to prefer. Default: none.")
     @Nullable
@@ -144,7 +154,8 @@ final class RebalancePolicyFields {
     @Option(
             names = "--move-timeout",
             paramLabel = "TIME",
-            description = "How long a holder may take to release a shard. Default: 1m.")
+            description =
+                    "How long a move may be stalled. A holder that is releasing its shard gets ten times as long. Default: 1m.")
     @Nullable
     String moveTimeout;
 
@@ -187,6 +198,10 @@ final class RebalancePolicyFields {
         }
         if (peerRoles != null) {
             policy.clearPeerRoles().addAllPeerRoles(peerRoles);
+        }
+        if (clusters != null) {
+            policy.setClustersValue(
+                    Names.parse(ClusterChoice.getDescriptor(), clusters).getNumber());
         }
         if (strategy != null) {
             policy.setStrategyId(strategy);

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh.shards;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.DeleteShardRequest;
 import io.meshkit.v1.DiffShardsRequest;
@@ -379,6 +381,22 @@ public final class ShardsCommand {
                         .setExpectedOwnerEpoch(epoch.expectedEpoch)
                         .build(),
                 flags);
+    }
+
+    @Command(description = "Ends the quarantine of a shard that has crashed its workers, so that it is served again.")
+    int release(@Mixin ShardId id, @Mixin MutationFlags flags) {
+        try (Session session = mesh.session()) {
+            Shard shard = session.client().shards().get(id.namespace, id.shard);
+            if (shard.getStatusValue() > ShardStatus.SHARD_STATUS_ACTIVE_VALUE) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "shard " + id.name() + " is " + Names.format(shard.getStatus()),
+                        "To have it served, run: omnirelay mesh shards set-status " + id.namespace + " " + id.shard
+                                + " active");
+            }
+        }
+        // This changes nothing if the shard is not quarantined.
+        return setStatus(id, "active", new EpochFlag(), flags);
     }
 
     @Command(description = "Deletes a shard.")

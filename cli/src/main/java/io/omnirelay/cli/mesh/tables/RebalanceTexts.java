@@ -68,12 +68,13 @@ public final class RebalanceTexts {
     public static final Table<Worker> WORKERS = Table.<Worker>builder()
             .name("NAMESPACE", Worker::getNamespace)
             .name("NODE", Worker::getNodeId)
-            .state("STATE", worker -> worker.getRetiring() ? "retiring" : "active")
+            .state("STATE", worker -> worker.getRetiring() ? "retiring" : worker.hasFailure() ? "failing" : "active")
             .number("LEASE", worker -> worker.getLease().getId())
             .text("TTL", worker -> Names.format(worker.getLease().getTtl()))
             .number("WEIGHT", worker -> worker.getWeight() == 0 ? "1" : formatNumber(worker.getWeight()))
             .text("CAPACITY", worker -> worker.getCapacity() == 0 ? "" : formatNumber(worker.getCapacity()))
             .number("REVISION", worker -> worker.getMeta().getModRevision())
+            .prose("FAILURE", worker -> worker.getFailure().getReason())
             .build();
 
     public static final Table<SimulatedLoad> LOADS = Table.<SimulatedLoad>builder()

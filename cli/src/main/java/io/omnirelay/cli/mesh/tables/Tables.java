@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.tables;
 
+import io.meshkit.domain.shards.ShardFailures;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ConfigDocument;
@@ -14,6 +15,8 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardDiff;
 import io.meshkit.v1.ShardHistory;
+import io.meshkit.v1.ShardHolder;
+import io.meshkit.v1.ShardWorkState;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Table;
@@ -57,13 +60,26 @@ public final class Tables {
             .name("SHARD", Shard::getShardId)
             .state("STATUS", s -> Names.format(s.getStatus()))
             .important("OWNER", Shard::getOwnerNodeId)
-            .important("HOLDER", s -> s.getHolder().getNodeId())
+            .important("HOLDER", Tables::holder)
             .text("LEADER", Shard::getLeaderId)
             .text("STRATEGY", Shard::getStrategyId)
             .number("EPOCH", Shard::getOwnerEpoch)
             .text("CHECKSUM", Shard::getChecksum)
             .number("REVISION", s -> s.getMeta().getModRevision())
             .build();
+
+    /** Returns the holder, and its state unless it serves the shard. */
+    private static String holder(Shard shard) {
+        ShardHolder holder = shard.getHolder();
+        if (ShardFailures.isQuarantined(shard)) {
+            return "(quarantined)";
+        }
+        if (!shard.hasHolder()) {
+            return ShardFailures.isFailedStart(shard.getLastFailure()) ? "(failed)" : "";
+        }
+        boolean isPlain = holder.getStateValue() == 0 || holder.getState() == ShardWorkState.SHARD_WORK_STATE_SERVING;
+        return isPlain ? holder.getNodeId() : holder.getNodeId() + " (" + Names.format(holder.getState()) + ")";
+    }
 
     public static final Table<ShardDiff> DIFFS = Table.<ShardDiff>builder()
             .number("REVISION", ShardDiff::getPosition)

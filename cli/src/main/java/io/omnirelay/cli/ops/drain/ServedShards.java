@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.drain;
 
+import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListWorkersRequest;
 import io.meshkit.v1.OwnershipServiceGrpc;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 
 /** Holds up a rolling drain while workers own shards that they do not serve. Not thread-safe. */
 final class ServedShards {
-    /** One is not enough, because a worker that fails to start a shard holds it briefly on each attempt. */
+    /** A worker that sends no reports holds a shard briefly on each failed attempt to start it. */
     private static final int POLLS_MIN = 3;
 
     private static final PageRequest PAGE =
@@ -113,14 +114,22 @@ final class ServedShards {
         return workerIds;
     }
 
-    /** Returns the workers that have yet to claim or to release a shard. */
+    /** Returns the workers that have yet to start or to release a shard, or whose last start has failed. */
     private Set<String> lateWorkers(String namespace) {
-        Set<String> workerIds = workerIds(namespace);
+        Set<String> workerIds = new TreeSet<>();
         Set<String> lateWorkers = new TreeSet<>();
+        workers(namespace).forEach(worker -> {
+            workerIds.add(worker.getNodeId());
+            // Its shards have gone to others, but restarting those too would spread its fault.
+            if (worker.hasFailure()) {
+                lateWorkers.add(worker.getNodeId());
+            }
+        });
         activeShards(namespace).forEach(shard -> {
             String holder = shard.getHolder().getNodeId();
             String awaited = shard.hasHolder() && !shard.getHolder().getAwaitsClaim() ? holder : shard.getOwnerNodeId();
-            if (!holder.equals(shard.getOwnerNodeId()) && workerIds.contains(awaited)) {
+            boolean isServed = holder.equals(shard.getOwnerNodeId()) && ShardHolders.isServing(shard.getHolder());
+            if (!isServed && workerIds.contains(awaited)) {
                 lateWorkers.add(awaited);
                 lateShards.add(namespace + "/" + shard.getShardId());
             }
