@@ -221,6 +221,13 @@ isolation() {
         -Disolation.seed="$seed" -Disolation.seeds="$(size 10 1)"
 }
 
+workers() {
+    local count
+    count=$(size 10000 200)
+    within $((count / 2 + spare_s)) mvn -B -ntp -q -Dquick -pl jepsen -am package -Dtest=ShardServiceProperties \
+        -Dsurefire.failIfNoSpecifiedTests=false -Dshards.seed="$seed" -Dshards.schedules="$count"
+}
+
 simulation() {
     # Less inlining, as in a node: at first the compiler takes a whole core.
     local flags='-XX:+UseParallelGC -Xms1g -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6'
