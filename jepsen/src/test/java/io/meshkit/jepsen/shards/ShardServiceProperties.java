@@ -91,6 +91,7 @@ class ShardServiceProperties {
         switch (random.nextInt(11)) {
             case 0, 1 -> {
                 world.worker(newId).with(next -> next.health = health).start();
+                noteIfCrashing(world, health, newId);
                 return newId + " joins and " + health;
             }
             case 2 -> {
@@ -104,6 +105,7 @@ class ShardServiceProperties {
             case 3 -> {
                 worker.heal();
                 worker.health = health;
+                noteIfCrashing(world, health, newId);
                 return worker.id + " now " + health;
             }
             case 4 -> {
@@ -136,6 +138,12 @@ class ShardServiceProperties {
                 world.crash(worker);
                 return shardId + " crashes its workers, and " + worker.id + " crashes";
             }
+        }
+    }
+
+    private static void noteIfCrashing(ShardWorld world, Health health, String cause) {
+        if (health == Health.CRASHES) {
+            world.crashCauses.add(cause);
         }
     }
 

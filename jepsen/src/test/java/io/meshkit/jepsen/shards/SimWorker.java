@@ -123,7 +123,6 @@ final class SimWorker implements ShardHandler {
         Long crashDelayMs =
                 health == Health.CRASHES ? Long.valueOf(CRASH_DELAY_MS) : world.crashDelayMsByShard.get(shard.id());
         if (crashDelayMs != null) {
-            world.crashCauses.add(health == Health.CRASHES ? "a broken version" : shard.id());
             process.schedule(() -> world.crash(this), TimeUnit.MILLISECONDS.toNanos(crashDelayMs));
         }
         record(shard.namespace(), shard.id(), "serving", "starting");

@@ -131,6 +131,12 @@ public final class ShardSlots {
         reconcileAll();
     }
 
+    /** Takes back {@link #stopClaiming} and {@link #releaseAll}. */
+    public void startClaiming() {
+        claimingEnabled = true;
+        retainShards = true;
+    }
+
     public void stopClaiming() {
         claimingEnabled = false;
         reconcileAll();
@@ -151,8 +157,9 @@ public final class ShardSlots {
         if (slot.shard != null) {
             slot.shard.update(record);
         }
-        if (record.getLastFailure().getKind() == ShardFailure.Kind.CRASH) {
-            // The crash of the previous holder may have replaced what this worker has reported.
+        ShardFailure failure = record.getLastFailure();
+        if (failure.getKind() != ShardFailure.Kind.START || !failure.getNodeId().equals(record.getOwnerNodeId())) {
+            // The failure of the previous holder may have replaced what this worker has reported.
             slot.lastReport = null;
         }
         slot.retainUntilNanos = null;
