@@ -20,6 +20,7 @@ import io.meshkit.v1.LeadershipCandidate;
 import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.ListLeadershipsRequest;
 import io.meshkit.v1.ListLeadershipsResponse;
+import io.meshkit.v1.ResignResponse;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -143,7 +144,7 @@ class LeadershipHandlersTest {
     }
 
     @Test
-    void leaderCampaignsAgain_itsFormerSelfIsFencedOff() {
+    void leaderCampaignsAgain_belowLevel6_itsFormerSelfIsFencedOff() {
         try (Registry registry = new Registry()) {
             CampaignResponse first = campaign(registry, "a");
             CampaignResponse second = campaign(registry, "a");
@@ -152,6 +153,60 @@ class LeadershipHandlersTest {
             assertThat(registry.mutate(fenced("x", first.getFencingToken())).code())
                     .isEqualTo(STALE_FENCING_TOKEN);
         }
+    }
+
+    @Test
+    void campaignWithTheLeadersId_waitsForItsTurn() {
+        try (Registry registry = new Registry().atNewestLevel()) {
+            CampaignResponse first = campaign(registry, "a");
+            assertThat(registry.mutate(LED).error().getMessage()).contains("held by an earlier campaign of a");
+            CampaignResponse second = campaign(registry, "a");
+            CampaignResponse third = campaign(registry, "a");
+            assertThat(second.getElected()).isFalse();
+            assertThat(scope(registry).getFencingToken()).isEqualTo(first.getFencingToken());
+            assertThat(scope(registry).getCandidatesList())
+                    .extracting(LeadershipCandidate::getLeaseId)
+                    .containsExactly(second.getLeaseId(), third.getLeaseId());
+
+            registry.mutate(Make.resign("x", "a", second.getLeaseId()));
+            assertThat(scope(registry).getLeaseId()).isEqualTo(first.getLeaseId());
+            registry.mutate(Make.resign("x", "a", first.getLeaseId()));
+            assertThat(scope(registry).getLeaderId()).isEqualTo("a");
+            assertThat(scope(registry).getLeaseId()).isEqualTo(third.getLeaseId());
+            assertThat(registry.mutate(Make.resign("x", "a", first.getLeaseId()))
+                            .code())
+                    .isEqualTo(LEASE_EXPIRED);
+        }
+    }
+
+    @Test
+    void campaignRetriedWithItsRequestId_isTheSameCampaign() {
+        try (Registry registry = new Registry().atNewestLevel()) {
+            Message request = Registry.with(Make.campaign("x", "a", true), options -> options.setRequestId("once"));
+            CampaignResponse first = (CampaignResponse) registry.mutate(request).response();
+            CampaignResponse retry = (CampaignResponse) registry.mutate(request).response();
+            assertThat(retry.getElected()).isTrue();
+            assertThat(retry.getLeaseId()).isEqualTo(first.getLeaseId());
+            assertThat(scope(registry).getCandidatesList()).isEmpty();
+        }
+    }
+
+    @Test
+    void resignWithoutALease_isForced_andNeedsAnUnambiguousId() {
+        try (Registry registry = new Registry().atNewestLevel()) {
+            CampaignResponse first = campaign(registry, "a");
+            campaign(registry, "a");
+            campaign(registry, "b");
+            assertThat(registry.mutate(VACATED).error().getMessage()).contains("2 candidates with the id a");
+            assertThat(isForced(registry, Make.resign("x", "b", 0))).isFalse();
+            assertThat(isForced(registry, Make.resign("x", "a", first.getLeaseId())))
+                    .isFalse();
+            assertThat(isForced(registry, VACATED)).isTrue();
+        }
+    }
+
+    private static boolean isForced(Registry registry, Message resign) {
+        return ((ResignResponse) registry.mutate(resign).response()).getForced();
     }
 
     @Test

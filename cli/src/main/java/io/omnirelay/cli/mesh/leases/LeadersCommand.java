@@ -141,7 +141,13 @@ public final class LeadersCommand {
         return LeasesCommand.keepAlive(mesh, lease);
     }
 
-    @Command(description = "Resigns the leadership of a scope, or leaves its queue.")
+    @Command(
+            description = "Resigns the leadership of a scope, or leaves its queue.",
+            footer = {
+                "",
+                "For another process, this is a forced release: the next candidate is elected at once, although",
+                "that process may go on acting as the leader for up to its TTL. Only fencing tokens stop it."
+            })
     int resign(
             @Parameters(paramLabel = "SCOPE", description = SCOPE_HELP) String scope,
             @Option(
@@ -150,9 +156,13 @@ public final class LeadersCommand {
                             paramLabel = "ID",
                             description = "The id of the candidate that resigns.")
                     String candidate,
-            @Option(names = "--lease", paramLabel = "ID", description = "Resign only if this is the candidate's lease.")
+            @Option(
+                            names = "--lease",
+                            paramLabel = "ID",
+                            description = "The candidate's lease. Required if several candidates have the id.")
                     long lease,
             @Mixin MutationFlags flags) {
+        flags.confirm("resign", scope, mesh.streams());
         return mesh.mutate(
                 LeadershipServiceGrpc.getResignMethod(),
                 ResignRequest.newBuilder()
@@ -161,8 +171,14 @@ public final class LeadersCommand {
                         .setLeaseId(lease)
                         .build(),
                 flags,
-                "resign",
-                scope);
+                response -> {
+                    if (response.getForced()) {
+                        mesh.streams()
+                                .err()
+                                .println("This is a forced release: " + candidate
+                                        + " may go on acting as the leader for up to its TTL.");
+                    }
+                });
     }
 
     @Command(description = "Deletes a scope that has no leader.")

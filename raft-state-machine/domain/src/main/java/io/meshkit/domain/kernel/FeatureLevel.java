@@ -121,6 +121,12 @@ public final class FeatureLevel {
      */
     public static final int SHARD_REPORTS = 6;
 
+    /** A campaign no longer replaces the leader or the candidate that has its id. */
+    public static final int SEPARATE_CAMPAIGNS = 6;
+
+    /** What the registry keeps of released locks, expired credentials and deleted shards is removed in the end. */
+    public static final int UNUSED_RECORDS = 6;
+
     /** The highest level that this version supports. Levels 1 to 5 are released and must not change. */
     public static final int NEWEST = 6;
 

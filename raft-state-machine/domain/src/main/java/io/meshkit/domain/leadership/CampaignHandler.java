@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles Campaign, the RPC of leader election for applications. Candidates compete for a named scope, such as
- * {@code billing}. The candidate becomes leader if the scope has no other leader; otherwise it joins the queue or is
+ * {@code billing}. The candidate becomes leader if the scope has no leader; otherwise it joins the queue or is
  * rejected.
  *
- * <p>Each campaign gets a new lease. The response contains its id and, if the candidate was elected, the fencing token.
+ * <p>Each campaign gets a new lease, which identifies it: two processes may well use the same id. The response contains its id and, if the candidate was elected, the fencing token.
  */
 final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leadership> {
     CampaignHandler() {
@@ -57,8 +57,11 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
         if (reply instanceof Reply.Accepted accepted) {
             CampaignResponse.Builder response = (CampaignResponse.Builder) accepted.response();
             Leadership leadership = response.getLeadership();
-            boolean elected = leadership.getLeaderId().equals(request.getCandidateId());
-            response.setLeaseId(LeadershipHandlers.leaseOf(leadership, request.getCandidateId()))
+            // Among the candidates with this id, the new one is the last.
+            long leaseId =
+                    Elections.leasesOf(leadership, request.getCandidateId()).getLast();
+            boolean elected = leadership.getLeaseId() == leaseId;
+            response.setLeaseId(leaseId)
                     .setElected(elected)
                     .setFencingToken(elected ? leadership.getFencingToken() : 0);
         }
@@ -90,18 +93,21 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
         Leadership.Builder updatedScope = current == null
                 ? Leadership.newBuilder().setScope(request.getScope()).setKind(request.getKind())
                 : current.toBuilder();
-        if (updatedScope.getLeaderId().isEmpty() || updatedScope.getLeaderId().equals(request.getCandidateId())) {
+        // Older levels let a campaign replace the one with its id, although that process may still be acting.
+        boolean replacesSameId = context.featureLevel() < FeatureLevel.SEPARATE_CAMPAIGNS;
+        if (updatedScope.getLeaderId().isEmpty()
+                || (replacesSameId && updatedScope.getLeaderId().equals(request.getCandidateId()))) {
             Elections.elect(context, updatedScope, candidate);
             return putIfItFits(context, current, updatedScope.build());
         }
-        int queueIndex = queueIndexOf(updatedScope, request.getCandidateId());
+        int queueIndex = replacesSameId ? queueIndexOf(updatedScope, request.getCandidateId()) : -1;
         if (queueIndex >= 0) {
             LeadershipCandidate queuedCandidate = updatedScope.getCandidates(queueIndex);
             updatedScope.setCandidates(queueIndex, candidate.toBuilder().setQueuedAt(queuedCandidate.getQueuedAt()));
             return putIfItFits(context, current, updatedScope.build());
         }
         if (!request.getQueue()) {
-            return Decision.refuse(LeadershipErrors.hasLeader(updatedScope));
+            return Decision.refuse(LeadershipErrors.hasLeader(updatedScope, request.getCandidateId()));
         }
         if (updatedScope.getCandidatesCount() >= DomainLimits.LEADERSHIP_CANDIDATES_MAX) {
             return Decision.refuse(LeadershipErrors.tooManyCandidates(updatedScope.getScope()));

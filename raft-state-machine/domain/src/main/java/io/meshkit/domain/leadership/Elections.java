@@ -4,8 +4,10 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeadershipCandidate;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The state transitions of leader election for applications. A {@link Leadership} record, called a scope, has at most
@@ -26,6 +28,18 @@ public final class Elections {
                 .setExpiresAt(Times.timestamp(context.timeMs() + Times.ms(candidate.getTtl())))
                 .clearLeaderLabels()
                 .putAllLeaderLabels(candidate.getLabelsMap());
+    }
+
+    /** Returns the leases of the leader and the waiting candidates that have this id, in the order of their turns. */
+    static List<Long> leasesOf(Leadership scope, String candidateId) {
+        Stream<Long> ofLeader =
+                scope.getLeaderId().equals(candidateId) ? Stream.of(scope.getLeaseId()) : Stream.empty();
+        return Stream.concat(
+                        ofLeader,
+                        scope.getCandidatesList().stream()
+                                .filter(candidate -> candidate.getCandidateId().equals(candidateId))
+                                .map(LeadershipCandidate::getLeaseId))
+                .toList();
     }
 
     /** Removes the leader and candidates that hold these leases. If the leader is removed, the next one is elected. */

@@ -6,6 +6,7 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Leadership;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The errors of leader elections and their fencing tokens. */
@@ -14,10 +15,20 @@ final class LeadershipErrors {
 
     // Elections
 
-    static ErrorDetail hasLeader(Leadership.Builder scope) {
+    static ErrorDetail hasLeader(Leadership.Builder scope, String candidateId) {
         return Errors.precondition(
-                scope.getScope() + " is already held by " + scope.getLeaderId(),
+                scope.getScope() + " is already held by "
+                        + (scope.getLeaderId().equals(candidateId) ? "an earlier campaign of " : "")
+                        + scope.getLeaderId(),
                 "Retry later, or set queue to true in the request (--queue in the CLI) to wait for it.");
+    }
+
+    static ErrorDetail ambiguousCandidate(Leadership election, String candidateId, List<Long> leaseIds) {
+        return Errors.precondition(
+                "election " + election.getScope() + " has " + leaseIds.size() + " candidates with the id "
+                        + candidateId,
+                "Choose one by its lease (--lease in the CLI). In the order of their turns, the leases are " + leaseIds
+                        + ".");
     }
 
     static ErrorDetail tooManyCandidates(String scope) {

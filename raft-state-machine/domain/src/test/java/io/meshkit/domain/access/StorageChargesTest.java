@@ -260,7 +260,7 @@ class StorageChargesTest {
                         Make.campaign("old", "c" + i, true).toBuilder()
                                 .putAllLabels(labels)
                                 .build()));
-        registry.atNewestLevel();
+        registry.atLevel(FeatureLevel.STORAGE_CHARGES);
 
         assertThat(repeatUntilRefused(i -> Make.campaign("new", "c" + i, true).toBuilder()
                                 .putAllLabels(labels)
