@@ -202,10 +202,10 @@ process_tests() {
 
 careless() {
     local tests=FullRegistryIT sizes=()
-    # .ci/run has the other three at their smallest size.
+    # .ci/run has the others at their smallest size.
     if [ -z "$short" ]; then
-        tests+=,CarelessClientIT,CarelessApplicationIT,ManyWatchesIT
-        sizes=(-Dcareless.rounds=5 -Dcareless.floods=40 -Dapplication.rounds=60 -Dwatches.tcp=5000)
+        tests+=,CarelessClientIT,CarelessApplicationIT,ManyWatchesIT,EverNewNamesIT
+        sizes=(-Dcareless.rounds=5 -Dcareless.floods=40 -Dapplication.rounds=60 -Dwatches.tcp=5000 -Dnames.locks=1000000)
     fi
     # FullRegistryIT starts a Consul agent from the distribution.
     process_tests $((3 * spare_s)) server "$tests" "${sizes[@]}" -D{careless,application}.seed="$seed" \

@@ -17,8 +17,19 @@ public final class CapacityChecks {
      * The record kinds that grow with the user's deployment. Other kinds are not checked, because some of them are at
      * their limit in normal operation.
      */
-    private static final List<String> CHECKED_KINDS =
-            List.of("peer", "lease", "certificate", "cluster", "shard", "config");
+    private static final List<String> CHECKED_KINDS = List.of(
+            "peer",
+            "lease",
+            "certificate",
+            "cluster",
+            "shard",
+            "config",
+            "leadership",
+            "rebalance_policy",
+            "service",
+            "binding",
+            "token",
+            "join_token");
 
     private CapacityChecks() {}
 

@@ -22,7 +22,7 @@ public final class ShardChecks {
         return status.getFailingNodeIdsCount() > 0
                 ? Check.SHARDS
                         .warning(subject, status.getDetail(), "Repair or stop the workers that are failing")
-                        .withCommand("omnirelay mesh shards workers list --namespace " + status.getNamespace())
+                        .withCommand("omnirelay mesh workers list --namespace " + status.getNamespace())
                 : Check.SHARDS
                         .warning(subject, status.getDetail(), "Compare the shards' owners and holders")
                         .withCommand("omnirelay mesh shards list --namespace " + status.getNamespace());

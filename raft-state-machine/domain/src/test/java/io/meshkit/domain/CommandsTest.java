@@ -56,6 +56,7 @@ import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
 import io.meshkit.v1.RecoverRequest;
 import io.meshkit.v1.RemoveLeftPeersRequest;
+import io.meshkit.v1.RemoveUnusedRecordsRequest;
 import io.meshkit.v1.ReplicateRequest;
 import io.meshkit.v1.ReplicationProto;
 import io.meshkit.v1.ResignRequest;
@@ -86,6 +87,7 @@ class CommandsTest {
             CompactJournalRequest.getDescriptor(),
             ForgetExpiredRequest.getDescriptor(),
             RemoveLeftPeersRequest.getDescriptor(),
+            RemoveUnusedRecordsRequest.getDescriptor(),
             FailOverClusterRequest.getDescriptor(),
             RewindLogTimeRequest.getDescriptor(),
             MoveDeadlinesRequest.getDescriptor(),

@@ -31,6 +31,7 @@ import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.MoveDeadlinesRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
+import io.meshkit.v1.RemoveUnusedRecordsRequest;
 import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.SetPeerLimitRequest;
 import java.security.SecureRandom;
@@ -48,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * quorum (feature level, signing key, and the first access records), and applies the file with which an operator
  * regains admin access. It also sets the limit on peers, compacts the journal (the change history), builds the shard
  * label index, adjusts stored deadlines after an administrator has set the registry's clock back, and removes expired
- * approvals and long-departed peers.
+ * approvals, long-departed peers and unused records.
  *
  * <p>It proposes at most one command at a time, so that it never crowds out clients' mutations.
  */
@@ -77,6 +78,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     private final LongSupplier intervalMs;
     private final CheckedClock clock;
     private final String version;
+    private final UnusedRecordSweep unusedRecords = new UnusedRecordSweep();
     private final SecureRandom random = new SecureRandom();
     private final BackgroundLoop loop = new BackgroundLoop("leader-upkeep", this::step);
     private boolean initialized;
@@ -224,6 +226,11 @@ public final class LeaderUpkeep implements AutoCloseable {
                 return storageLimits.get().toRequest();
             }
             // settledMillis excludes recent forward jumps of the clock, so that a wrong clock deletes nothing.
+            RemoveUnusedRecordsRequest unused = unusedRecords.next(view, clock.settledMillis());
+            // These come before the compaction, which a busy journal needs all the time.
+            if (unused != null) {
+                return unused;
+            }
             OptionalLong keepFrom = retention.get().keepFrom(view, clock.settledMillis());
             if (keepFrom.isPresent()) {
                 return CompactJournalRequest.newBuilder()

@@ -57,7 +57,12 @@ final class Certificates {
             return BootstrapErrors.tooManyCertificatesForIdentity(spiffeId, maxValidPerIdentity);
         }
         long countMax = CERTIFICATE.countMax(context.limits());
-        return context.count(CERTIFICATE) < countMax ? null : BootstrapErrors.tooManyCertificates(countMax);
+        // Only issuing a certificate removes expired ones, so a full registry would otherwise stay full.
+        boolean hasRoom = context.count(CERTIFICATE) < countMax
+                || (context.featureLevel() >= FeatureLevel.UNUSED_RECORDS
+                        && ExpiredRecordSweeper.earliestExpiryMs(context.view(), RowKeys.CERTIFICATES_BY_EXPIRY)
+                                < removableBeforeMs(context));
+        return hasRoom ? null : BootstrapErrors.tooManyCertificates(countMax);
     }
 
     /** Stores a certificate that has passed {@link #checkIssuable}, removes some expired ones, and returns the response. */
@@ -73,13 +78,13 @@ final class Certificates {
 
     /** Removes a few certificates whose retention period after expiry has passed. */
     static void removeExpired(CommandContext context) {
+        ExpiredRecordSweeper.sweep(context, RowKeys.CERTIFICATES_BY_EXPIRY, removableBeforeMs(context), CERTIFICATE);
+    }
+
+    private static long removableBeforeMs(CommandContext context) {
         // Use the state machine's clock without its largest recent forward jump. The jump may be a clock error, and
         // repairing the clock would not bring deleted records back.
-        ExpiredRecordSweeper.sweep(
-                context,
-                RowKeys.CERTIFICATES_BY_EXPIRY,
-                LogTime.timeWithoutRecentJumpMs(context) - DomainLimits.CERTIFICATE_KEPT_MS,
-                CERTIFICATE);
+        return LogTime.timeWithoutRecentJumpMs(context) - DomainLimits.CERTIFICATE_KEPT_MS;
     }
 
     static boolean isSerial(String serial) {

@@ -16,7 +16,7 @@ import java.util.List;
  * removed entry, so it is first made independent of that entry. Recent versions of config documents are preserved.
  *
  * <p>The work per command is bounded, so that it does not block the apply thread for long. The newest entry is
- * retained, and so is the last history row of each shard, which holds its owner epoch. The hash before the oldest
+ * retained, and so is the last history row of each existing shard, which holds its owner epoch. The hash before the oldest
  * remaining entry is stored, so that the rest of the hash chain can still be verified.
  */
 final class JournalCompaction {

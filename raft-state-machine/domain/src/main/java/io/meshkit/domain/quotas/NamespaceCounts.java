@@ -1,6 +1,7 @@
 package io.meshkit.domain.quotas;
 
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -71,8 +72,12 @@ public final class NamespaceCounts {
     }
 
     private static void put(CommandContext context, String namespace, long shards) {
+        boolean isUnused = shards == 0 && context.featureLevel() >= FeatureLevel.UNUSED_RECORDS;
         context.putMeta(
-                key(namespace), NamespaceCountRow.newBuilder().setShards(shards).build());
+                key(namespace),
+                isUnused
+                        ? null
+                        : NamespaceCountRow.newBuilder().setShards(shards).build());
     }
 
     private static byte[] key(String namespace) {

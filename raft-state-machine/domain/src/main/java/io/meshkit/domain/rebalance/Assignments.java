@@ -80,8 +80,7 @@ final class Assignments {
                 unownedSuspects.add(shard);
             } else if (!needsOwner) {
                 add(shard, betterOwner(shard), 0);
-            } else if (shard.epoch() != 0 || haveWorkersSettled()) {
-                // Epoch 0 means that the shard never had an owner.
+            } else if (isUrgent(shard) || haveWorkersSettled()) {
                 add(shard, nextOwner(shard), 0);
             }
         }
@@ -89,6 +88,11 @@ final class Assignments {
         unownedSuspects.forEach(
                 shard -> add(shard, trials.getOrDefault(shard.id(), ""), suspects.newQuarantineMs(shard)));
         return requests.stream().<Message>map(MoveShardsRequest.Builder::build).toList();
+    }
+
+    /** A shard that has never had an owner can wait for more workers. */
+    private static boolean isUrgent(ShardLoad shard) {
+        return shard.epoch() != 0 && !(shard.isNew() && shard.owner().isEmpty());
     }
 
     private boolean haveWorkersSettled() {

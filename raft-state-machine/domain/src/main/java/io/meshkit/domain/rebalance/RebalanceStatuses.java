@@ -162,8 +162,10 @@ public final class RebalanceStatuses {
             setSummary(
                     status,
                     RebalanceState.REBALANCE_STATE_DRAINING,
-                    evictedShardCount + " shards are waiting for another owner, and " + status.getMovingShards()
-                            + " for their holder to release them");
+                    evictedShardCount == 0
+                            ? status.getMovingShards() + " shards are waiting for their holder to release them"
+                            : evictedShardCount + " shards are waiting for another owner, and "
+                                    + status.getMovingShards() + " for their holder to release them");
         } else if (plan != null
                 && Times.unixMs(plan.getEndedAt()) + snapshot.policy().cooldownMs() > nowMs) {
             setSummary(

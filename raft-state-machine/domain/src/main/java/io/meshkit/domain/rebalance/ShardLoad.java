@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
  * @param load the shard's capacity hint, or 1 by default
  * @param locality the zone or region in which it should be placed
  * @param group its anti-affinity group, whose shards must be on different nodes
+ * @param isNew true if it has not been changed since it was created
  * @param isServed true if it has a holder that has started it
  * @param servingSinceMs if it is served, since when, Unix ms
  * @param failure its last failure, or the default instance
@@ -32,6 +33,7 @@ record ShardLoad(
         double load,
         String locality,
         String group,
+        boolean isNew,
         boolean isActive,
         boolean isServed,
         long servingSinceMs,
@@ -53,6 +55,7 @@ record ShardLoad(
                 shard.getCapacityHint() > 0 ? shard.getCapacityHint() : 1,
                 shared.apply(PlacementLabels.locality(shard)),
                 shared.apply(PlacementLabels.spreadGroup(shard)),
+                shard.getMeta().getCreateRevision() == shard.getMeta().getModRevision(),
                 shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE,
                 isHeld && ShardHolders.isServing(shard.getHolder()),
                 ShardHolders.servingSinceMs(shard.getHolder()),

@@ -129,7 +129,7 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
      * old shard cannot pass for an owner of the new one.
      */
     public static long lastOwnerEpoch(CommandContext context, String namespace, String shardId) {
-        return Math.max(context.epochBase(), lastEpochInHistory(context.view(), namespace, shardId));
+        return Math.max(context.epochBase(), lastEpochInHistory(context, namespace, shardId));
     }
 
     /** Returns the next owner's epoch. {@code epochBase} exceeds all epochs from before a restore or failover. */
@@ -137,12 +137,14 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
         return Math.max(epoch, epochBase) + 1;
     }
 
-    private static long lastEpochInHistory(StoreView view, String namespace, String shardId) {
+    private static long lastEpochInHistory(CommandContext context, String namespace, String shardId) {
+        StoreView view = context.view();
         byte[] prefix = historyPrefix(namespace, shardId);
         try (Cursor cursor = view.scanDescending(Tables.HISTORY, prefix, Keys.prefixEnd(prefix))) {
-            return cursor.next()
-                    ? Bytes.parse(ShardHistory.parser(), cursor.value()).getOwnerEpoch()
-                    : 0;
+            if (cursor.next()) {
+                return Bytes.parse(ShardHistory.parser(), cursor.value()).getOwnerEpoch();
+            }
+            return context.featureLevel() >= FeatureLevel.UNUSED_RECORDS ? ForgottenShards.highestEpoch(view) : 0;
         }
     }
 
@@ -264,6 +266,9 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
                 Shard shard = (change.hasAfter() ? change.getAfter() : change.getBefore()).getShard();
                 if (!shard.getShardId().isEmpty()) {
                     removeHistory(overlay, shard, entry.getRevision());
+                    if (!change.hasAfter() && featureLevel >= FeatureLevel.UNUSED_RECORDS) {
+                        ForgottenShards.forget(overlay, shard, entry.getRevision());
+                    }
                 }
             }
         }

@@ -23,13 +23,14 @@ import io.meshkit.v1.MoveDeadlinesRequest;
 import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RemoveLeftPeersRequest;
+import io.meshkit.v1.RemoveUnusedRecordsRequest;
 import io.meshkit.v1.SetPeerLimitRequest;
 import io.meshkit.v1.SetStorageLimitsRequest;
 import java.util.List;
 
 /**
  * Handles the internal maintenance commands that only the Raft leader proposes. They install the key that signs page
- * cursors, compact the journal (the change history), remove expired approvals and departed peers, and build the shard
+ * cursors, compact the journal (the change history), remove expired approvals, departed peers and unused records, and build the shard
  * label index. Others set limits, repair the state machine's clock, audit a configuration reload, and raise the
  * feature level (the replicated number that enables new behaviour) after an upgrade.
  *
@@ -56,6 +57,8 @@ public final class UpkeepHandlers {
                         (context, request) -> ExpiredApprovals.sweep(context)),
                 UpkeepHandler.accepting(
                         RemoveLeftPeersRequest.getDefaultInstance(), LeftPeers::check, LeftPeers::remove),
+                UpkeepHandler.accepting(
+                        RemoveUnusedRecordsRequest.getDefaultInstance(), UnusedRecords::check, UnusedRecords::remove),
                 UpkeepHandler.accepting(
                         IndexShardLabelsRequest.getDefaultInstance(),
                         (request, check) -> {},

@@ -20,9 +20,7 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
-import io.meshkit.v1.OwnerSource;
 import io.meshkit.v1.PeerLease;
-import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RegisterWorkerRequest;
 import io.meshkit.v1.RemoveWorkerRequest;
@@ -174,11 +172,7 @@ public final class WorkerHandlers {
     private static void ensurePolicy(CommandContext context, String namespace) {
         var ref = REBALANCE_POLICY.ref(namespace);
         if (!REBALANCE_POLICY.exists(context.view(), ref)) {
-            RebalancePolicy policy = RebalancePolicy.newBuilder()
-                    .setNamespace(namespace)
-                    .setMode(RebalanceMode.REBALANCE_MODE_AUTOMATIC)
-                    .setOwners(OwnerSource.OWNER_SOURCE_WORKERS)
-                    .build();
+            RebalancePolicy policy = RebalancePolicyKind.forWorkers(namespace);
             context.runUnchecked(() -> context.create(ref, RebalancePolicyKind.withDefaults(context, policy, null)));
         }
     }

@@ -10,7 +10,10 @@ import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ClusterChoice;
+import io.meshkit.v1.OwnerSource;
+import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,24 @@ public final class RebalancePolicyKind extends AbstractRecordKind<RebalancePolic
     public void register(HandlerTable handlers) {
         handlers.addMutations(RebalancePolicyHandlers.all());
         handlers.addQueries(RebalancePolicyQueries.all());
+    }
+
+    /** Returns the policy that the first worker of a namespace creates, without its choice of clusters. */
+    public static RebalancePolicy forWorkers(String namespace) {
+        return RebalancePolicy.newBuilder()
+                .setNamespace(namespace)
+                .setMode(RebalanceMode.REBALANCE_MODE_AUTOMATIC)
+                .setOwners(OwnerSource.OWNER_SOURCE_WORKERS)
+                .build();
+    }
+
+    /** Returns true if removing the policy loses nothing, because the next worker would create it again. */
+    public static boolean isAsFirstWorkerCreatedIt(RebalancePolicy policy) {
+        RecordMeta meta = policy.getMeta();
+        return meta.getCreateRevision() == meta.getModRevision()
+                && meta.getLabelsCount() + meta.getAnnotationsCount() == 0
+                && policy.getClusters() != ClusterChoice.CLUSTER_CHOICE_ALL
+                && policy.toBuilder().clearMeta().clearClusters().build().equals(forWorkers(policy.getNamespace()));
     }
 
     /** Fills in the choice of clusters. A stored policy keeps its own, so that only its owner's choice moves shards. */
