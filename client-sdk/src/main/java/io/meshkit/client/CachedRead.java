@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.ClientThreads;
@@ -50,6 +51,12 @@ final class CachedRead<T> {
     @Nullable
     T lastValue() {
         return lastValue;
+    }
+
+    /** Returns why the last read has failed, or null. */
+    @Nullable
+    RegistryException lastFailure() {
+        return supervision.currentFailure();
     }
 
     void refresh() {

@@ -18,11 +18,13 @@ import io.meshkit.v1.WatchPeersRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +106,16 @@ final class CachedService {
     /** Returns true if {@link #get} was called since the last call of this method. */
     boolean getAndClearUsed() {
         return used.getAndSet(false);
+    }
+
+    /** Returns why the last result may not be the registry's current answer, or null. */
+    @Nullable
+    RegistryException problem() {
+        Informer<Peer> informer = peers;
+        return Stream.of(resolution.lastFailure(), access.currentFailure(), informer == null ? null : informer.outage())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     boolean isWatched() {

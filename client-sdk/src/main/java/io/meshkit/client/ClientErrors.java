@@ -121,6 +121,20 @@ final class ClientErrors {
                 reason.detail().getHint());
     }
 
+    static RegistryException serviceCacheClosed() {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the service cache is closed, and is no longer updated",
+                "Use a cache that is open.");
+    }
+
+    static RegistryException lockOutcomeUnknown(String name) {
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "the registry granted lock " + name + " too late for its lease to be of use",
+                "Retry, or give the lock a longer TTL.");
+    }
+
     static RegistryException registrationReplaced(String peerId) {
         return RegistryException.of(
                 ErrorCode.ALREADY_EXISTS,

@@ -20,7 +20,9 @@ import io.meshkit.v1.ListConfigRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -71,7 +73,22 @@ public class ConfigApi {
     }
 
     public <T> CompletableFuture<LiveConfig<T>> watchAsync(String name, Class<T> type) {
-        return LiveConfig.start(client, name, type);
+        return LiveConfig.start(client, name, type, null);
+    }
+
+    /**
+     * Like {@link #watch(String, Class)}, for an application that may start before the registry or its document. It keeps
+     * waiting while the registry is unreachable or refuses the credential, and while the document is missing or does not
+     * fit the type.
+     *
+     * @throws io.meshkit.api.RegistryException with the last of those causes, when the timeout has passed
+     */
+    public <T> LiveConfig<T> watch(String name, Class<T> type, Duration timeout) {
+        return Blocking.await(watchAsync(name, type, timeout));
+    }
+
+    public <T> CompletableFuture<LiveConfig<T>> watchAsync(String name, Class<T> type, Duration timeout) {
+        return LiveConfig.start(client, name, type, Objects.requireNonNull(timeout, "timeout"));
     }
 
     /** Like {@link #reporter(String)}, with an instance name made of this process's host and process id. */

@@ -37,7 +37,7 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
      * Acquires the lock. Contenders get it in the order of their arrival, and at most 64 can wait.
      *
      * @param timeout how long to wait for other holders. The calls to the registry have the client's deadline
-     * @return false if another contender still held the lock after the timeout
+     * @return false if the registry has confirmed, after the timeout, that another contender holds the lock
      * @throws RegistryException if the registry refuses the request or does not answer
      * @throws IllegalStateException if this object holds the lock already
      */
@@ -48,32 +48,50 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
         close();
         long start = System.nanoTime();
         long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
-        do {
+        while (true) {
             LeadershipHandle handle = campaign();
             lastCampaign = handle;
+            long remainingNanos = timeoutNanos - (System.nanoTime() - start);
             try {
-                var unused = handle.outcome().get(timeoutNanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
+                if (!awaitTurn(handle, remainingNanos)) {
+                    return false;
+                }
                 if (handle.isLeader()) {
                     heldLeadership = handle;
                     return true;
                 }
-            } catch (TimeoutException | ExecutionException e) {
-                // The timeout has passed, or the lease expired while waiting in the queue.
+                if (remainingNanos <= 0) {
+                    throw ClientErrors.lockOutcomeUnknown(election.scope());
+                }
             } finally {
                 if (!handle.equals(heldLeadership)) {
                     handle.close();
                 }
             }
-        } while (System.nanoTime() - start < timeoutNanos);
-        return false;
+        }
+    }
+
+    /** Waits until the candidacy is elected or has ended. Returns false if the registry says that it is still waiting. */
+    private static boolean awaitTurn(LeadershipHandle handle, long timeoutNanos) throws InterruptedException {
+        if (timeoutNanos <= 0) {
+            return handle.outcome().isDone();
+        }
+        try {
+            var unused = handle.outcome().get(timeoutNanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (ExecutionException e) {
+            return true;
+        } catch (TimeoutException e) {
+            // Silence may also mean that the registry is unreachable.
+            return !handle.isStillWaiting();
+        }
     }
 
     private LeadershipHandle campaign() throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        // Use a new contender id each time, because a second campaign under the same id would take the lock from the
-        // first.
+        // Below feature level 6, a second campaign under the same id would take the lock from the first.
         var request = CampaignRequest.newBuilder()
                 .setCandidateId("lock-" + UUID.randomUUID())
                 .setQueue(true);

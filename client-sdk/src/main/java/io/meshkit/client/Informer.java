@@ -65,6 +65,8 @@ public final class Informer<T extends Message> implements BackgroundTask, AutoCl
     /** Why the last attempt to open the watch was refused, or null if it was not. */
     private volatile @Nullable RegistryException refusal;
 
+    private volatile @Nullable RegistryException outage;
+
     /** The monitor on which {@link #awaitSynced} waits, which guards the following fields. */
     private final Object progress = new Object();
 
@@ -238,17 +240,23 @@ public final class Informer<T extends Message> implements BackgroundTask, AutoCl
         return failure == null ? refusal : failure;
     }
 
-    /** Returns the time since the last message from the registry, which bounds how old the cache is. */
+    /** Returns why the watch is interrupted, or null. Unlike the task's status, it shows that at once. */
+    @Nullable
+    RegistryException outage() {
+        return outage;
+    }
+
+    /** Returns the time since the registry last updated or confirmed the cache. Slow handlers can keep it further behind. */
     public Duration age() {
         return Duration.ofNanos(nanoTime.getAsLong() - lastMessageNanos);
     }
 
     /**
-     * Returns true if the cache has not synced, the informer has stopped or is refused, or {@link #age} exceeds the
+     * Returns true if the cache has not synced, the informer is closed, has stopped or is refused, or {@link #age} exceeds the
      * configured limit.
      */
     public boolean isStale() {
-        return ended || refusal != null || !hasSynced() || age().compareTo(staleAfter) > 0;
+        return ended || closed || refusal != null || !hasSynced() || age().compareTo(staleAfter) > 0;
     }
 
     @Override
@@ -312,6 +320,12 @@ public final class Informer<T extends Message> implements BackgroundTask, AutoCl
         @Override
         public void onConnected(String node) {
             refusal = null;
+            outage = null;
+        }
+
+        @Override
+        public void onDisconnected(RegistryException cause) {
+            outage = cause;
         }
 
         @Override
@@ -322,7 +336,10 @@ public final class Informer<T extends Message> implements BackgroundTask, AutoCl
             } catch (RegistryException e) {
                 throw new InformerFailedException(e);
             }
-            lastMessageNanos = nanoTime.getAsLong();
+            // The parts of a new state replace the cache only when the last one has arrived.
+            if (!message.hasState() && !message.hasOpened()) {
+                lastMessageNanos = nanoTime.getAsLong();
+            }
             for (Delta<T> delta : deltas) {
                 eachHandler(handler -> notifyHandler(handler, delta));
             }

@@ -2,15 +2,20 @@ package io.meshkit.client;
 
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.RequestIds;
 import io.meshkit.client.internal.supervision.Callback;
+import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.client.internal.threads.UserFuture;
 import io.meshkit.v1.CampaignRequest;
+import io.meshkit.v1.CampaignResponse;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetLeadershipRequest;
 import io.meshkit.v1.GetLeadershipResponse;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeadershipServiceGrpc;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.ResignRequest;
 import io.meshkit.v1.WatchLeadershipsRequest;
 import java.time.Duration;
@@ -129,12 +134,15 @@ public class LeadershipApi {
             CampaignRequest campaignRequest = request.setScope(scope)
                     .setTtl(Durations.fromMillis(ttl.toMillis()))
                     .build();
-            // The lease's TTL is counted from when the request was sent, which errs on the safe side.
-            long sentNanos = client.clock().getAsLong();
-            return client.callDirect(LeadershipServiceGrpc.getCampaignMethod(), campaignRequest, client.settings())
-                    .thenApply(response -> new LeadershipHandle(
-                                    this, campaignRequest.getCandidateId(), supervision, onLost)
-                            .start(response, ttl, sentNanos))
+            return client.abandonedCampaigns()
+                    .withdrawBefore(scope, () -> {
+                        // The lease's TTL is counted from when the request was sent, which errs on the safe side.
+                        long sentNanos = client.clock().getAsLong();
+                        return send(campaignRequest)
+                                .thenApply(response -> new LeadershipHandle(
+                                                this, campaignRequest.getCandidateId(), supervision, onLost)
+                                        .start(response, ttl, sentNanos));
+                    })
                     .whenComplete((handle, failure) -> {
                         if (failure != null) {
                             supervision.close();
@@ -144,6 +152,21 @@ public class LeadershipApi {
             supervision.close();
             throw e;
         }
+    }
+
+    private CompletableFuture<CampaignResponse> send(CampaignRequest request) {
+        // A caller that sets the options may retry with its own request id, and expects the same campaign.
+        if (request.hasOptions()) {
+            return client.callDirect(LeadershipServiceGrpc.getCampaignMethod(), request, client.settings());
+        }
+        CampaignRequest identified = request.toBuilder()
+                .setOptions(MutationOptions.newBuilder().setRequestId(RequestIds.next()))
+                .build();
+        return send(identified).whenComplete((response, failure) -> {
+            if (failure != null && Problems.of(failure).detail().getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN) {
+                client.abandonedCampaigns().add(identified);
+            }
+        });
     }
 
     /** Gives up a campaign that may still be in flight. */
@@ -170,6 +193,7 @@ public class LeadershipApi {
                         client.settings().withDeadline(timeout));
             } catch (RegistryException | IllegalStateException e) {
                 LOG.debug("failed to resign from scope {}; its lease will expire", scope, e);
+                client.abandonedCampaigns().add(resignation(candidateId, lease));
             }
         });
     }

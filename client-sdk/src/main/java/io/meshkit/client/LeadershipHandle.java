@@ -6,7 +6,10 @@ import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.client.internal.watches.ManagedListener;
 import io.meshkit.v1.CampaignResponse;
+import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.Leadership;
+import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.WatchResponse;
@@ -125,6 +128,19 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
     /** Like {@link #elected}, for stages that do not block. */
     CompletableFuture<Long> outcome() {
         return elected;
+    }
+
+    /** Asks the registry whether another candidate still leads. Throws if there is no answer. */
+    boolean isStillWaiting() {
+        LeaseStatus status = election.client()
+                .call(
+                        LeaseServiceGrpc.getKeepAliveMethod(),
+                        KeepAliveRequest.newBuilder().addIds(lease.id()).build())
+                .getLeases(0);
+        if (status.getFencingToken() > 0) {
+            elected.complete(status.getFencingToken());
+        }
+        return status.getState() == LeaseState.LEASE_STATE_ALIVE && !elected.isDone();
     }
 
     @Override

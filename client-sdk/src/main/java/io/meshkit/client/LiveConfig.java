@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,10 +37,16 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
 
     private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
     /**
-     * Completes with true when the document's state is known or the watch has failed, and with false if the wait times
-     * out or the watch is closed first.
+     * Completes with true when the document's state is known or the watch has failed, and with false if the watch is
+     * closed first.
      */
     private final CompletableFuture<Boolean> synced = new CompletableFuture<>();
+
+    /** Completes with the first value, or when the watch has ended. */
+    private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+
+    /** The listeners do not run on the watch's thread, so that one that blocks cannot hold back new values. */
+    private final Executor listenerExecutor;
 
     private final ConfigReporter reporter;
     private final Informer<ConfigDocument> informer;
@@ -49,6 +56,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
 
     private LiveConfig(MeshKitClient client, String name, Class<T> type) {
         this.type = Objects.requireNonNull(type, "type");
+        this.listenerExecutor = client.callbacks().newSerialExecutor();
         this.reporter = client.config().reporter();
         this.supervision = client.supervisor().start(TaskStatus.Kind.LIVE_CONFIG, name);
         this.versions = supervision.part();
@@ -60,24 +68,29 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
                 .start();
     }
 
-    /** Starts the watch, and completes with the first value. On failure or cancellation, the watch is stopped. */
-    static <T> CompletableFuture<LiveConfig<T>> start(MeshKitClient client, String name, Class<T> type) {
+    /**
+     * Starts the watch, and completes with the first value. On failure or cancellation, the watch is stopped.
+     *
+     * @param wait how long to wait for a usable value, or null to fail as soon as the registry has none
+     */
+    static <T> CompletableFuture<LiveConfig<T>> start(
+            MeshKitClient client, String name, Class<T> type, @Nullable Duration wait) {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("the name of the config document is empty");
         }
         LiveConfig<T> liveConfig = new LiveConfig<>(client, name, type);
         CompletableFuture<LiveConfig<T>> startResult = new CompletableFuture<>();
-        var unused = liveConfig
-                .synced
-                .completeOnTimeout(false, client.settings().deadline().toNanos(), TimeUnit.NANOSECONDS)
-                .thenAccept(inTime -> {
+        Duration timeout = wait == null ? client.settings().deadline() : wait;
+        var unused = (wait == null ? liveConfig.synced : liveConfig.loaded)
+                .copy()
+                .completeOnTimeout(false, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
+                .thenRun(() -> {
                     if (liveConfig.currentValue == null) {
                         startResult.completeExceptionally(liveConfig
                                 .problem()
-                                .orElseGet(() -> inTime
+                                .orElseGet(() -> liveConfig.synced.getNow(false) && liveConfig.informer.outage() == null
                                         ? ClientErrors.configNotFound(name)
-                                        : liveConfig.timedOut(
-                                                name, client.settings().deadline())));
+                                        : liveConfig.timedOut(name, timeout)));
                     }
                     // complete() returns false if the start has just failed above, or was cancelled.
                     if (!startResult.complete(liveConfig)) {
@@ -118,12 +131,15 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
         return supervision.status();
     }
 
-    /** Returns true if the registry has been silent for so long that the value may be out of date. */
+    /**
+     * Returns true if the value may be out of date: there is a {@link #problem}, the watch is interrupted or has been
+     * silent for too long, or this object is closed.
+     */
     public boolean isStale() {
-        return informer.isStale();
+        return informer.isStale() || informer.outage() != null || problem != null;
     }
 
-    /** Adds a listener that is called, in order, whenever a new value differs from the previous one. */
+    /** Adds a listener that is called, in order, whenever a new value differs from the previous one. It may block. */
     public LiveConfig<T> onChange(Consumer<? super T> listener) {
         Objects.requireNonNull(listener, "listener");
         Callback callback = supervision.callback("an onChange listener");
@@ -165,8 +181,10 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
             problem = null;
             versions.succeeded();
             reporter.applied(config);
+            loaded.complete(true);
             if (previous != null && !previous.value().equals(value)) {
-                listeners.forEach(listener -> listener.accept(value));
+                List<Consumer<T>> current = List.copyOf(listeners);
+                listenerExecutor.execute(() -> current.forEach(listener -> listener.accept(value)));
             }
         }
 
@@ -187,6 +205,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
             }
             reporter.close();
             synced.complete(failure != null);
+            loaded.complete(false);
         }
 
         @Override

@@ -69,6 +69,7 @@ public class MeshKitClient implements AutoCloseable {
     private final Watches watches;
     private final PeerRegistrations registrations = new PeerRegistrations(this);
     private final Ownership ownership = new Ownership(this);
+    private final AbandonedCampaigns abandonedCampaigns = new AbandonedCampaigns(this);
     /** Reports to the registry which versions of config documents this process has applied or rejected. */
     private final ReportSender configReports;
 
@@ -503,6 +504,10 @@ public class MeshKitClient implements AutoCloseable {
 
     SuspendAwareClock clock() {
         return clock;
+    }
+
+    AbandonedCampaigns abandonedCampaigns() {
+        return abandonedCampaigns;
     }
 
     /** Returns the lease keeper, and starts its timer on first use, because most clients hold no lease. */

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,6 +32,7 @@ public final class PeerPicker {
     /** Supplies a number that changes whenever the cached peers change. */
     private final LongSupplier version;
 
+    private final BooleanSupplier isStale;
     private final String region;
     private final String zone;
     private final List<String> transports;
@@ -39,12 +41,18 @@ public final class PeerPicker {
     /** The candidates that were computed for one version of the cache. */
     private record CandidateCache(long version, List<Peer> candidates) {}
 
-    PeerPicker(Supplier<List<Peer>> peers, LongSupplier version, String region, String zone) {
-        this(peers, version, region, zone, List.of());
+    PeerPicker(Supplier<List<Peer>> peers, LongSupplier version, BooleanSupplier isStale, String region, String zone) {
+        this(peers, version, isStale, region, zone, List.of());
     }
 
     private PeerPicker(
-            Supplier<List<Peer>> peers, LongSupplier version, String region, String zone, List<String> transports) {
+            Supplier<List<Peer>> peers,
+            LongSupplier version,
+            BooleanSupplier isStale,
+            String region,
+            String zone,
+            List<String> transports) {
+        this.isStale = isStale;
         this.transports = transports;
         this.peers = peers;
         this.version = version;
@@ -54,12 +62,12 @@ public final class PeerPicker {
 
     /** Creates a picker for the peers in an informer, which is a local cache that a watch keeps up to date. */
     public static PeerPicker of(Informer<Peer> peers) {
-        return new PeerPicker(peers::list, peers::version, "", "");
+        return new PeerPicker(peers::list, peers::version, peers::isStale, "", "");
     }
 
     /** Returns a copy that prefers peers in this region and zone. */
     public PeerPicker near(String region, String zone) {
-        return new PeerPicker(peers, version, region, zone, transports);
+        return new PeerPicker(peers, version, isStale, region, zone, transports);
     }
 
     /**
@@ -72,7 +80,7 @@ public final class PeerPicker {
         if (transports.length == 0) {
             throw new IllegalArgumentException("specify at least one transport, such as http");
         }
-        return new PeerPicker(peers, version, region, zone, List.of(transports));
+        return new PeerPicker(peers, version, isStale, region, zone, List.of(transports));
     }
 
     /** Returns the peer's endpoint for the most preferred transport, or its first if {@link #speaking} was not used. */
@@ -84,6 +92,11 @@ public final class PeerPicker {
 
     private int rank(PeerEndpoint endpoint) {
         return transports.indexOf(endpoint.getTransport());
+    }
+
+    /** Returns true if the peers have not been loaded yet or may be out of date, so that an empty result proves nothing. */
+    public boolean isStale() {
+        return isStale.getAsBoolean();
     }
 
     /** Returns the current candidates, sorted by id. */
@@ -126,7 +139,7 @@ public final class PeerPicker {
         return region.isEmpty() || peer.getRegion().equals(region);
     }
 
-    /** Picks a peer, or returns empty if none accepts calls. */
+    /** Picks a peer, or returns empty if none is known to accept calls; see {@link #isStale}. */
     public Optional<Peer> pick() {
         List<Peer> candidates = candidates();
         if (candidates.isEmpty()) {

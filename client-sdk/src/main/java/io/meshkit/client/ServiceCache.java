@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -112,7 +113,8 @@ public final class ServiceCache implements BackgroundTask, AutoCloseable {
     }
 
     /**
-     * Returns the service or role with this name. If there is none, the result has no endpoints.
+     * Returns the service or role with this name. If there is none, the result has no endpoints. That is also
+     * the case if the credential may not resolve it, and the last result stays during an outage; see {@link #problem}.
      *
      * @throws RegistryException if the registry has never responded for this name
      */
@@ -140,13 +142,24 @@ public final class ServiceCache implements BackgroundTask, AutoCloseable {
         return forCaller(service.get());
     }
 
+    /**
+     * Returns why the result of {@link #get} for this name may be wrong: the registry does not answer or refuses the
+     * lookup, or the cache is closed. It is empty if no such problem is known.
+     */
+    public Optional<RegistryException> problem(String name) {
+        return closed
+                ? Optional.of(ClientErrors.serviceCacheClosed())
+                : Optional.ofNullable(services.get(name)).map(CachedService::problem);
+    }
+
     /** Keeps the caller's stages off the thread that completes a first lookup. */
     private <T> CompletableFuture<T> forCaller(CompletableFuture<T> result) {
         return result.isDone() ? result : client.onCallbackExecutor(result);
     }
 
     /**
-     * Returns the sorted names of the services that the credential may resolve, at most ten seconds old. If it may not
+     * Returns the sorted names of the services that the credential may resolve. They are read every ten seconds, and
+     * the last result stays during an outage, which {@link #taskStatus} shows. If it may not
      * list service records, a record is included only if one of its access grants names it or this cache has looked it
      * up.
      *

@@ -19,6 +19,7 @@ import io.meshkit.v1.PeerDown;
 import io.meshkit.v1.PeerHealth;
 import io.meshkit.v1.PeerLease;
 import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RecordMeta;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A peer id belongs to one process. When another process registers under the same id, as in a rolling update, this
  * registration reports that it was replaced and stops its keep-alives. Closing it then does not affect the other
- * process. Thread-safe.
+ * process. If that process leaves first, as in a failed rollout, this one registers again. Thread-safe.
  */
 public final class ServiceRegistration implements BackgroundTask, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistration.class);
@@ -48,6 +50,12 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
 
     /** The number of attempts to replace a record that is changed concurrently. */
     private static final int REPLACE_ATTEMPTS_MAX = 5;
+
+    private static final MutationOptions STARTED =
+            MutationOptions.newBuilder().setReason("service started").build();
+
+    /** How often a registration that was replaced checks whether the other process has left. */
+    private static final Duration SUCCESSOR_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final MeshKitClient client;
     private final String peerId;
@@ -80,7 +88,7 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
         /** Registration is being attempted, with retries. */
         REGISTERING,
         REGISTERED,
-        /** Another process has registered under the id. */
+        /** Another process has registered under the id. This one registers again if that one leaves. */
         REPLACED,
         /**
          * The registry rejects the description or the credential. In the second case registration is still retried,
@@ -174,7 +182,7 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
     private void reportHealth(HealthReporter reporter) {
         LeaseHandle existing;
         synchronized (this) {
-            if (state == State.CLOSED || state == State.REPLACED) {
+            if (state == State.CLOSED) {
                 return;
             }
             existing = state == State.REGISTERED ? lease : null;
@@ -207,7 +215,15 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
     }
 
     public synchronized State state() {
-        return state == State.REGISTERING && credentialRejected ? State.REFUSED : state;
+        if (!isRegistering()) {
+            return state;
+        }
+        return credentialRejected ? State.REFUSED : State.REGISTERING;
+    }
+
+    /** The loss of the lease is handled after any call that is in flight, but must show at once. */
+    private synchronized boolean isRegistering() {
+        return state == State.REGISTERING || (state == State.REGISTERED && lease != null && !lease.isGood());
     }
 
     @Override
@@ -215,10 +231,10 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
         return supervision.status();
     }
 
-    /** Waits until the peer is registered. Returns false on timeout, or if it never will be. */
+    /** Waits until the peer is registered. Returns false on timeout, or if it is replaced, closed or invalid. */
     public synchronized boolean awaitRegistered(Duration timeout) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (state == State.REGISTERING) {
+        while (isRegistering()) {
             long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
             if (remainingMs <= 0) {
                 return false;
@@ -253,45 +269,43 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
             description = peer;
         }
         try {
-            Peer peerWithHealth = health == null ? description : health.withCurrentHealth(description);
-            long sentNanos = client.clock().getAsLong();
-            Peer record = registerOrReplace(peerWithHealth).getPeer();
-            long id = record.getLease().getId();
-            LeaseHandle newLease = client.leaseKeeper()
-                    .startRenewing(
-                            id,
-                            ttl,
-                            sentNanos,
-                            reason -> serialExecutor.execute(() -> lost(record.getLease(), reason)),
-                            supervision.part());
-            if (transitionTo(State.REGISTERED, newLease)) {
-                notifyListener(() -> listener.registered(record));
-            } else {
-                deregister(newLease, CLOSE_TIMEOUT);
-            }
+            register(description, this::registerOrReplace);
         } catch (RuntimeException e) {
             failed(Problems.of(e));
         }
     }
 
+    private void register(Peer description, Function<Peer, PeerMutationResponse> call) {
+        Peer peerWithHealth = health == null ? description : health.withCurrentHealth(description);
+        long sentNanos = client.clock().getAsLong();
+        Peer record = call.apply(peerWithHealth).getPeer();
+        long id = record.getLease().getId();
+        LeaseHandle newLease = client.leaseKeeper()
+                .startRenewing(
+                        id,
+                        ttl,
+                        sentNanos,
+                        reason -> serialExecutor.execute(() -> lost(record.getLease(), reason)),
+                        supervision.part());
+        if (transitionTo(State.REGISTERED, newLease)) {
+            notifyListener(() -> listener.registered(record));
+        } else {
+            deregister(newLease, CLOSE_TIMEOUT);
+        }
+    }
+
     /** Registers the peer, replacing any existing record with its id but keeping that record's labels. */
     private PeerMutationResponse registerOrReplace(Peer description) {
-        MutationOptions baseOptions =
-                MutationOptions.newBuilder().setReason("service started").build();
         for (int attempt = 1; ; attempt++) {
             try {
-                return client.peers().register(description, ttl, baseOptions);
+                return client.peers().register(description, ttl, STARTED);
             } catch (RegistryException e) {
                 if (e.code() != ErrorCode.ALREADY_EXISTS) {
                     throw e;
                 }
             }
             try {
-                Peer existing = client.peers().get(description.getId());
-                MutationOptions replaceOptions = baseOptions.toBuilder()
-                        .setIfMatch("\"" + existing.getMeta().getModRevision() + "\"")
-                        .build();
-                return client.peers().register(withLabelsOf(existing.getMeta(), description), ttl, replaceOptions);
+                return replace(client.peers().get(peerId), description);
             } catch (RegistryException e) {
                 boolean changedMeanwhile = e.code() == ErrorCode.REVISION_MISMATCH || e.code() == ErrorCode.NOT_FOUND;
                 if (!changedMeanwhile || attempt == REPLACE_ATTEMPTS_MAX) {
@@ -299,6 +313,14 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
                 }
             }
         }
+    }
+
+    /** Replaces the record, unless it has changed since it was read. */
+    private PeerMutationResponse replace(Peer existing, Peer description) {
+        MutationOptions options = STARTED.toBuilder()
+                .setIfMatch("\"" + existing.getMeta().getModRevision() + "\"")
+                .build();
+        return client.peers().register(withLabelsOf(existing.getMeta(), description), ttl, options);
     }
 
     static Peer withLabelsOf(RecordMeta existing, Peer description) {
@@ -332,22 +354,60 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
             }
         }
         try {
-            Peer existing = client.peers().get(peer.getId());
-            if (existing.hasLease() && isNewerLease(existing.getLease(), ownLease)) {
+            Peer existing = findPeer();
+            if (existing != null && existing.hasLease() && isNewerLease(existing.getLease(), ownLease)) {
                 if (transitionTo(State.REPLACED, null)) {
-                    supervision.stop(ClientErrors.registrationReplaced(peerId));
+                    supervision.stopWhileReplaced(ClientErrors.registrationReplaced(peerId));
                     notifyListener(() -> listener.replaced(existing));
+                    scheduleSuccessorCheck();
                 }
                 return;
             }
         } catch (RuntimeException e) {
-            RegistryException cause = Problems.of(e);
-            if (cause.code() != ErrorCode.NOT_FOUND) {
-                retry(cause, () -> reregisterUnlessReplaced(ownLease));
-                return;
-            }
+            retry(Problems.of(e), () -> reregisterUnlessReplaced(ownLease));
+            return;
         }
         register();
+    }
+
+    private void scheduleSuccessorCheck() {
+        supervision.schedule(
+                () -> serialExecutor.execute(this::registerIfIdIsFree), SUCCESSOR_CHECK_INTERVAL.toNanos());
+    }
+
+    /** Registers again if the process that took over the id is gone, but never replaces one that has come since. */
+    private void registerIfIdIsFree() {
+        Peer description;
+        synchronized (this) {
+            if (state != State.REPLACED) {
+                return;
+            }
+            description = peer;
+        }
+        try {
+            Peer existing = findPeer();
+            if (existing == null) {
+                register(description, next -> client.peers().register(next, ttl, STARTED));
+            } else if (existing.getStatus() != PeerStatus.PEER_STATUS_ALIVE) {
+                register(description, next -> replace(existing, next));
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("failed to take back peer id {}; will retry", peerId, e);
+        }
+        if (state() == State.REPLACED) {
+            scheduleSuccessorCheck();
+        }
+    }
+
+    private @Nullable Peer findPeer() {
+        try {
+            return client.peers().get(peerId);
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     /**
@@ -393,6 +453,9 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
         }
         if (lease != null && lease != newLease) {
             lease.close();
+        }
+        if (state == State.REPLACED && next == State.REGISTERED) {
+            supervision.restart();
         }
         state = next;
         credentialRejected = false;

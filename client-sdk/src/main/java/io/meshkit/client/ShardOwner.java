@@ -23,6 +23,7 @@ import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Worker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
@@ -86,7 +87,9 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     /** Completes when the worker and its peer are removed from the registry, or that has failed. */
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
 
-    private final CountDownLatch closed = new CountDownLatch(1);
+    /** A worker that resumes after it was replaced gets a new one. */
+    private volatile CountDownLatch closed = new CountDownLatch(1);
+
     private final Executor listenerExecutor;
 
     private State state = State.REGISTERING;
@@ -101,6 +104,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     private long leaseEndedNanos;
     private boolean awaitingHandlersBeforeRegistering;
     private boolean releasingAll;
+    private boolean closeRequested;
     private boolean terminating;
 
     /** True from the closing of the client until the handlers have stopped. */
@@ -116,7 +120,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         WORKING,
         /** The worker is handing its shards over to other workers. */
         CLOSING,
-        /** Another process has registered under the same node id, and this worker has released its shards. */
+        /** Another process has registered under the same node id, and this worker has released its shards. It resumes if that process leaves first. */
         REPLACED,
         /**
          * The registry rejects the options or the credential; the log says why. In the second case registration is
@@ -280,6 +284,8 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         publishState();
         if (state == State.CLOSING) {
             checkHandover();
+        } else if (state == State.REPLACED) {
+            resumeUnlessReplaced();
         } else if (peer.isReplaced()) {
             releaseAllAndEnter(State.REPLACED, ClientErrors.workerReplaced(nodeId()));
         } else if (awaitingHandlersBeforeRegistering
@@ -328,7 +334,12 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     }
 
     private void beginClosing() {
+        closeRequested = true;
         if (state == State.CLOSING || terminating) {
+            return;
+        }
+        if (state == State.REPLACED) {
+            removeWorker();
             return;
         }
         transitionTo(State.CLOSING);
@@ -364,7 +375,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     }
 
     private void checkHandover() {
-        if (terminating) {
+        if (terminating || state != State.CLOSING) {
             return;
         }
         if (slots.busyCount() == 0) {
@@ -385,7 +396,34 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         }
     }
 
+    /** Removes the worker for the process that has taken over the node id, but stays ready to resume. */
+    private void standBy() {
+        slots.leaseEnded();
+        CountDownLatch stopped = closed;
+        lease.remove(restartWindow(), REMOVE_TIMEOUT, stopped::countDown);
+        supervision.stopWhileReplaced(Objects.requireNonNull(stopReason));
+        transitionTo(State.REPLACED);
+    }
+
+    private void resumeUnlessReplaced() {
+        if (!peer.isReplaced()) {
+            closed = new CountDownLatch(1);
+            finalState = State.CLOSED;
+            stopReason = null;
+            releasingAll = false;
+            awaitingHandlersBeforeRegistering = false;
+            supervision.restart();
+            transitionTo(State.REGISTERING);
+            slots.startClaiming();
+            lease.reopen();
+        }
+    }
+
     private void removeWorker() {
+        if (finalState == State.REPLACED && !closeRequested) {
+            standBy();
+            return;
+        }
         terminating = true;
         feed.close();
         // Removing the worker ends all its claims, so no releases are needed.
@@ -428,7 +466,6 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
                 slots.suspend();
                 slots.stopClaiming();
                 transitionTo(State.CLOSED);
-                closed.countDown();
                 removeIfAbandonedAndIdle();
             }
         });
@@ -439,6 +476,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         if (removeWhenIdle && slots.busyCount() == 0) {
             removeWhenIdle = false;
             finalState = State.CLOSED;
+            closed.countDown();
             removeWorker();
         }
     }
@@ -476,7 +514,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         }
     }
 
-    /** Waits until the handlers have stopped and the worker is removed. Returns false on timeout. */
+    /** Waits until the handlers have stopped and the worker is removed. Returns false on timeout. A worker that was {@linkplain State#REPLACED replaced} counts as removed, but must be closed to stay so. */
     public boolean awaitClosed(Duration timeout) throws InterruptedException {
         return closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }

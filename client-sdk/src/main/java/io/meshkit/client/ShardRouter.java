@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,11 +56,11 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
      *
      * @return empty while the shard has no holder, or if the namespace has no shards, which is logged once
      * @throws RegistryException if the cache does not sync within the client's deadline, or the registry
-     *     refuses its watch before it has synced
+     *     refuses its watch before it has synced; also if the cache has no route and {@linkplain #isStale is stale}
      */
     public Optional<ShardRoute> route(String key) {
         awaitSynced();
-        Optional<Shard> shard = shard(key);
+        Optional<Shard> shard = requireKnown(shard(key), Shard::hasHolder);
         if (shard.isEmpty() && !noShardsLogged.getAndSet(true)) {
             LOG.warn(
                     "Cannot route any key: {}. Check the namespace, or create its shards with omnirelay mesh"
@@ -77,7 +78,7 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
      */
     public ShardRoute require(String key) {
         awaitSynced();
-        Shard shard = shard(key).orElseThrow(() -> ClientErrors.noShards(namespace));
+        Shard shard = requireKnown(shard(key), Shard::hasHolder).orElseThrow(() -> ClientErrors.noShards(namespace));
         if (!shard.hasHolder()) {
             throw ClientErrors.shardNotHeld(namespace, shard.getShardId());
         }
@@ -94,14 +95,30 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
     /** Returns the id of the key's shard, regardless of its holder; waits and fails as {@link #route} does. */
     public Optional<String> shardOf(String key) {
         awaitSynced();
-        return shard(key).map(Shard::getShardId);
+        return requireKnown(shard(key), any -> true).map(Shard::getShardId);
     }
 
     private Optional<Shard> shard(String key) {
         Optional<Shard> exactMatch = shards.get(namespace + "/" + key);
-        return exactMatch.isPresent()
-                ? exactMatch
-                : keySpaceUpdater.keySpace.shardOf(key).flatMap(id -> shards.get(namespace + "/" + id));
+        // The key space follows the cache a moment later, so it may still name a shard that has been deleted.
+        return exactMatch
+                .or(() -> shard(keySpaceUpdater.keySpace, key))
+                .or(() -> shard(
+                        KeySpace.of(
+                                shards.list().stream().map(Shard::getShardId).toList()),
+                        key));
+    }
+
+    private Optional<Shard> shard(KeySpace keySpace, String key) {
+        return keySpace.shardOf(key).flatMap(id -> shards.get(namespace + "/" + id));
+    }
+
+    /** A stale route is worth trying, but a stale cache cannot tell that there is none. */
+    private Optional<Shard> requireKnown(Optional<Shard> shard, Predicate<Shard> isUsable) {
+        if (shard.filter(isUsable).isEmpty() && shards.isStale()) {
+            throw ClientErrors.shardsNotLoaded(namespace, taskStatus().lastProblem());
+        }
+        return shard;
     }
 
     private void awaitSynced() {

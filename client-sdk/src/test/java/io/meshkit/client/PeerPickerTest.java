@@ -18,7 +18,7 @@ class PeerPickerTest {
     private long revision;
 
     private PeerPicker picker() {
-        return new PeerPicker(() -> List.copyOf(peers), () -> revision, "", "");
+        return new PeerPicker(() -> List.copyOf(peers), () -> revision, () -> false, "", "");
     }
 
     private void put(Peer.Builder peer) {

@@ -405,16 +405,30 @@ class ShardOwnerTest {
     }
 
     @Test
-    void replacedPeer_givesWay() {
+    void replacedPeer_givesWay_andResumesIfItsSuccessorLeaves() {
         assign("a", "1");
         ShardOwner owner = own(a);
         WorkerProcess next = world.process("a");
         own(next);
         a.replaced = true;
         world.pass(Duration.ofSeconds(2));
-        assertThat(a.reported).containsExactly("+1", "-1", "ended");
+        assertThat(a.reported).containsExactly("+1", "-1");
         assertThat(owner.state()).isEqualTo(ShardOwner.State.REPLACED);
         assertThat(next.reported).containsExactly("+1");
+
+        // The rollout fails.
+        next.kill();
+        a.replaced = false;
+        world.pass(Duration.ofSeconds(15));
+        assertThat(a.reported).containsExactly("+1", "-1", "+1");
+        assertThat(owner.state()).isEqualTo(ShardOwner.State.WORKING);
+
+        a.replaced = true;
+        world.pass(Duration.ofSeconds(2));
+        owner.startClosing();
+        a.replaced = false;
+        world.pass(Duration.ofSeconds(15));
+        assertThat(a.reported).containsExactly("+1", "-1", "+1", "-1", "ended");
     }
 
     @Test

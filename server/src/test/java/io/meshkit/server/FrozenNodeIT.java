@@ -2,9 +2,11 @@ package io.meshkit.server;
 
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
+import io.meshkit.client.FencedLock;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.RetryPolicy;
 import io.meshkit.client.TransportMode;
@@ -140,5 +142,31 @@ class FrozenNodeIT {
         return client.call(PeerServiceGrpc.getListPeersMethod(), request)
                 .getReadInfo()
                 .getNode();
+    }
+
+    @Test
+    void callsThatTimedOut_doNotKeepALockFromTheirOwnClient() throws Exception {
+        try (TestQuorum quorum = TestQuorum.ofProcesses(directory, 1, Map.of());
+                MeshKitClient client = quorum.clientBuilder(ADMIN_TOKEN)
+                        .settings(CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(2)))
+                        .build();
+                FencedLock released = client.lock("released", NEVER);
+                FencedLock awaited = client.lock("awaited", NEVER)) {
+            assertThat(firstAnswer(released)).isTrue();
+
+            quorum.process("node-1").pause();
+            assertThatThrownBy(() -> awaited.tryLock(Duration.ZERO)).isInstanceOf(RegistryException.class);
+            released.close();
+            quorum.process("node-1").resume();
+
+            assertThat(firstAnswer(awaited)).isTrue();
+            assertThat(firstAnswer(released)).isTrue();
+        }
+    }
+
+    private static boolean firstAnswer(FencedLock lock) {
+        return Await.every(50)
+                .ignoreException(RegistryException.class)
+                .until(() -> lock.tryLock(Duration.ZERO), answer -> true);
     }
 }

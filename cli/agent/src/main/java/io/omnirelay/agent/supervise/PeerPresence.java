@@ -12,7 +12,6 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerDown;
 import io.meshkit.v1.PeerServiceGrpc;
-import io.meshkit.v1.PeerStatus;
 import io.omnirelay.cli.output.Names;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -49,18 +48,14 @@ final class PeerPresence {
         this.log = log;
     }
 
-    /** Registers or updates the service. Call it periodically, to reclaim the id after another process releases it. */
+    /** Registers or updates the service. Call it periodically. */
     void advertise(LocalService service) throws InterruptedException {
         closedAttempt = null;
         RegistrationAttempt previousAttempt = currentAttempt;
         if (previousAttempt == null) {
             currentAttempt = new RegistrationAttempt(service);
-        } else if (previousAttempt.registration.state() == ServiceRegistration.State.REPLACED) {
-            if (isIdFree()) {
-                previousAttempt.close(DownReasons.STOPPED);
-                currentAttempt = new RegistrationAttempt(service);
-            }
-        } else if (!previousAttempt.service.leaseTtl().equals(service.leaseTtl())) {
+        } else if (!previousAttempt.service.leaseTtl().equals(service.leaseTtl())
+                && previousAttempt.registration.state() != ServiceRegistration.State.REPLACED) {
             // Acquire the new lease before closing the old one, so that the peer stays in discovery.
             previousAttempt.closed = true;
             RegistrationAttempt nextAttempt = new RegistrationAttempt(service);
@@ -70,14 +65,6 @@ final class PeerPresence {
         } else if (!previousAttempt.service.peer().equals(service.peer())) {
             previousAttempt.service = service;
             previousAttempt.registration.update(service.peer());
-        }
-    }
-
-    private boolean isIdFree() {
-        try {
-            return fetchPeer().getStatus() != PeerStatus.PEER_STATUS_ALIVE;
-        } catch (RegistryException e) {
-            return e.code() == ErrorCode.NOT_FOUND;
         }
     }
 

@@ -284,6 +284,12 @@ public final class WorkerLease {
         return context.call(OwnershipServiceGrpc.getRemoveWorkerMethod(), request.build(), timeout);
     }
 
+    /** Registers the worker again after it was removed. */
+    public void reopen() {
+        closed = false;
+        register();
+    }
+
     /** Stops sending keep-alives. */
     public void close() {
         closed = true;

@@ -196,7 +196,8 @@ final class SupervisedTask {
         supervisor.log().warn(kind + event, "The " + title + " " + event + ".", null);
     }
 
-    void stop(RegistryException reason) {
+    /** @param outlook a sentence for the log that says whether the task can restart */
+    void stop(RegistryException reason, String outlook) {
         synchronized (this) {
             if (hasEnded()) {
                 return;
@@ -205,7 +206,7 @@ final class SupervisedTask {
             end(State.STOPPED);
             supervisor.onStopped(this);
         }
-        warn("has stopped", reason, " It does not restart automatically.");
+        warn("has stopped", reason, " " + outlook);
     }
 
     synchronized void restart() {

@@ -147,8 +147,17 @@ public final class Supervision {
 
     /** Reports an end that the API documents. The end of a part is a failure of the task, until the part is closed. */
     public void stop(RegistryException reason) {
+        stop(reason, "It does not restart automatically.");
+    }
+
+    /** Like {@link #stop}, for a task whose id another process has taken over. */
+    public void stopWhileReplaced(RegistryException reason) {
+        stop(reason, "It resumes if that process leaves.");
+    }
+
+    private void stop(RegistryException reason, String outlook) {
         if (parent == null) {
-            task.stop(reason);
+            task.stop(reason, outlook);
         } else {
             failed(reason);
         }

@@ -59,8 +59,7 @@ public final class TaskErrors {
         return RegistryException.of(
                 ErrorCode.LEASE_EXPIRED,
                 reason,
-                "Check the credential, the connection to the registry, and that no other process uses the same id."
-                        + " Use a longer TTL if this process pauses.");
+                "Check the credential and the connection to the registry. Use a longer TTL if this process pauses.");
     }
 
     private static String describe(Throwable thrown) {
