@@ -60,7 +60,7 @@ class SdkGuideIT {
 
                 public MeshKitClient call() throws Exception {
                     %s
-                    if (!billed.await(3, TimeUnit.MINUTES) || exported.getCount() > 0 || retries != 3) {
+                    if (!billed.await(3, TimeUnit.MINUTES) || exported.getCount() > 0 || retries != 3 || !ids.contains("orders-legacy-2")) {
                         throw new AssertionError("an example did not do its work: " + client.backgroundTasks());
                     }
                     return client;
@@ -102,7 +102,7 @@ class SdkGuideIT {
             blocks("sh").stream()
                     .flatMap(String::lines)
                     .filter(line -> line.startsWith("omnirelay "))
-                    .forEach(line -> cli.ok(Stream.of(line.split(" "))
+                    .forEach(line -> cli.ok(Stream.of(line.replace("'", "").split(" "))
                             .skip(1)
                             .map(this::withPaths)
                             .toArray(String[]::new)));

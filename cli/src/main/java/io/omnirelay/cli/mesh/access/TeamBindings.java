@@ -93,7 +93,9 @@ final class TeamBindings {
     }
 
     static Binding register(List<String> peerRoles) {
+        // A transaction adds no rights, because each of its operations is checked as a call of its own.
         return newBinding(OPERATE_ROLE, REGISTRATION_RPCS)
+                .addVerbs("Transact")
                 .addAllPeerRoles(peerRoles)
                 .build();
     }
