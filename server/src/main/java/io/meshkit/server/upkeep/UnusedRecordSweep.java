@@ -43,6 +43,11 @@ final class UnusedRecordSweep {
         for (Kind kind : KINDS) {
             if (pending.isEmpty() && isDue(view, kind, nowMs)) {
                 pending.addAll(UnusedRecords.removals(view, kind, nowMs));
+                // New records may hide the fall of the count.
+                long removed = pending.stream()
+                        .mapToLong(RemoveUnusedRecordsRequest::getNamesCount)
+                        .sum();
+                lastLooks.computeIfPresent(kind, (_, look) -> new Look(look.atMs(), look.count() - removed));
             }
         }
         return pending.poll();

@@ -41,6 +41,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,8 +88,8 @@ class EverNewNamesIT {
 
                 quorum.advance(Duration.ofDays(32));
                 Await.every(100).untilAsserted(() -> assertThat(records(admin)).isEqualTo(initialRecords));
-                usages.add(
-                        new Usage(series(rest), liveHeapBytes(), capacity(admin).getDataBytes()));
+                usages.add(new Usage(
+                        series(rest), settledHeapBytes(), capacity(admin).getDataBytes()));
                 System.out.println("after month " + (month + 1) + ": " + usages.getLast());
             }
             Usage early = usages.get(1);
@@ -184,6 +185,13 @@ class EverNewNamesIT {
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .count();
+    }
+
+    /** The node's backlog of removals and its short-lived caches still take memory right after the load. */
+    private static long settledHeapBytes() {
+        AtomicLong previous = new AtomicLong(Long.MAX_VALUE);
+        return Await.every(LOCKS > 100_000 ? 10_000 : 200)
+                .until(EverNewNamesIT::liveHeapBytes, bytes -> previous.getAndSet(bytes) - bytes < MIB);
     }
 
     private static long liveHeapBytes() {

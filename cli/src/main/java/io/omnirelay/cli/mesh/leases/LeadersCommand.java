@@ -172,11 +172,14 @@ public final class LeadersCommand {
                         .build(),
                 flags,
                 response -> {
-                    if (response.getForced()) {
+                    // With --lease, the registry cannot tell an operator from the holder.
+                    if (response.getForced()
+                            || (lease != 0 && response.getResult().getChanged())) {
                         mesh.streams()
                                 .err()
-                                .println("This is a forced release: " + candidate
-                                        + " may go on acting as the leader for up to its TTL.");
+                                .println(
+                                        "If " + candidate
+                                                + " was leading and is still running, this is a forced release: it may go on acting as the leader for up to its TTL.");
                     }
                 });
     }

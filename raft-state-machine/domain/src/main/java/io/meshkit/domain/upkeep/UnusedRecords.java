@@ -37,7 +37,7 @@ import java.util.List;
  */
 public final class UnusedRecords {
     private static final long DAY_MS = 86_400_000;
-    private static final int PER_COMMAND_MAX = 64;
+    private static final int PER_COMMAND_MAX = 256;
 
     /** @param keptMax how many unused records are kept at most */
     private record Retention(long ms, int keptMax) {}
