@@ -1,5 +1,6 @@
 package io.meshkit.dns;
 
+import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -21,6 +22,7 @@ import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.internal.connections.ConnectionTable;
 import io.omnirelay.transport.internal.connections.TcpAcceptor;
+import io.omnirelay.transport.internal.connections.UdpSockets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * {@link Handler}. It has its own event loops, so that a flood of queries does not delay API calls.
  */
 public final class DnsListener implements AutoCloseable {
+    /** Holds a burst of queries, of which Linux's default holds about 250. The kernel may grant less. */
+    private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
+
     private static final int LENGTH_PREFIX_BYTES = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(DnsListener.class);
@@ -53,7 +58,13 @@ public final class DnsListener implements AutoCloseable {
     private final Handler handler;
 
     private DnsListener(InetSocketAddress address, Executor executor, Handler handler) {
-        this.udp = new UdpSockets(loops, address, new UdpHandler());
+        this.udp = new UdpSockets(
+                new Bootstrap()
+                        .group(loops.workers())
+                        .channel(loops.datagramType())
+                        .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                        .handler(new UdpHandler()),
+                address);
         this.executor = executor;
         this.handler = handler;
     }

@@ -21,6 +21,7 @@ import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.Http2Floods;
 import io.omnirelay.transport.internal.EstablishedConnections;
 import io.omnirelay.transport.internal.ReflectionServices;
+import io.omnirelay.transport.internal.ResponseCompression;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -147,6 +148,7 @@ public final class GrpcListener {
                 })
                 // A fixed window: auto-tuning would send a ping after nearly every message on a quiet connection.
                 .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
+                .compressorRegistry(ResponseCompression.COMPRESSORS)
                 .maxInboundMetadataSize(limits.headerBytesMax())
                 .maxConcurrentCallsPerConnection(limits.streamsPerConnectionMax())
                 .maxRstFramesPerWindow(Http2Floods.RESETS_MAX, Http2Floods.RESETS_WINDOW_S)

@@ -7,10 +7,12 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInboundInvoker;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ErrorCode;
@@ -20,6 +22,7 @@ import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
+import io.netty.handler.codec.quic.QuicCongestionControlAlgorithm;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
@@ -30,6 +33,8 @@ import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.RequestStreams;
 import io.omnirelay.transport.internal.connections.ConnectionTable;
+import io.omnirelay.transport.internal.connections.UdpSockets;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -42,7 +47,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's HTTP/3 listener: QUIC version 1 on one UDP socket, with the same port number as HTTPS over TCP. It
+ * The server's HTTP/3 listener: QUIC version 1 on UDP, with the same port number as HTTPS over TCP. It
  * passes each request stream to {@link RequestStreams}, as the TCP listener does. For a graceful shutdown, call
  * {@link #drain()} and then {@link #close}.
  *
@@ -64,7 +69,8 @@ public final class Http3Listener {
     private final ConnectionTable table;
     private final Map<QuicChannel, ServerConnection> connections = new ConcurrentHashMap<>();
     private volatile boolean draining;
-    private @Nullable Channel socket;
+    private volatile BooleanSupplier dropCondition = () -> false;
+    private volatile @Nullable UdpSockets sockets;
 
     private Http3Listener(
             TransportLimits limits,
@@ -108,10 +114,7 @@ public final class Http3Listener {
         ConnectionTable table =
                 loops.connections(limits, events).part(limits.connectionsMax(), "limits.connections-max");
         Http3Listener listener = new Http3Listener(limits, options, events, streams, table);
-        SegmentedWrites segmentedWrites =
-                new SegmentedWrites(Epoll.isAvailable() && EpollDatagramChannel.isSegmentedDatagramPacketSupported());
-        ChannelHandler codec = listener.createCodec(tls, segmentedWrites);
-        ChannelFuture bindFuture = new Bootstrap()
+        Bootstrap bootstrap = new Bootstrap()
                 .group(loops.workers())
                 .channel(loops.datagramType())
                 .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
@@ -119,32 +122,59 @@ public final class Http3Listener {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel socket) {
-                        socket.pipeline()
-                                .addLast(new FlushConsolidationHandler(FLUSHES_MAX, true), segmentedWrites, codec);
+                        listener.initSocket(socket, tls);
                     }
-                })
-                .bind(host, port)
-                .awaitUninterruptibly();
-        Throwable failure = bindFuture.cause();
+                });
+        UdpSockets sockets = new UdpSockets(bootstrap, new InetSocketAddress(host, port));
+        listener.sockets = sockets;
+        Throwable failure = sockets.bind().cause();
         if (failure != null) {
             throw new BindFailedException("http3", host, port, failure);
         }
-        listener.socket = bindFuture.channel();
         return listener;
     }
 
     /** Drops incoming packets while the condition is true, to simulate a firewall. */
     public void drop(BooleanSupplier condition) {
-        Objects.requireNonNull(socket).pipeline().addFirst(new ChannelInboundHandlerAdapter() {
-            @Override
-            public void channelRead(ChannelHandlerContext context, Object packet) {
-                if (condition.getAsBoolean()) {
-                    ReferenceCountUtil.release(packet);
-                } else {
-                    context.fireChannelRead(packet);
-                }
+        dropCondition = condition;
+    }
+
+    private void initSocket(Channel socket, Supplier<QuicSslContext> tls) {
+        SegmentedWrites segmentedWrites =
+                new SegmentedWrites(Epoll.isAvailable() && EpollDatagramChannel.isSegmentedDatagramPacketSupported());
+        socket.pipeline()
+                .addLast(
+                        new PacketRouter(),
+                        new FlushConsolidationHandler(FLUSHES_MAX, true),
+                        segmentedWrites,
+                        createCodec(tls, segmentedWrites));
+    }
+
+    /** Passes a packet that the wildcard socket has received to the socket of its address, from which the client expects the answer. */
+    private final class PacketRouter extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object packet) {
+            if (dropCondition.getAsBoolean()) {
+                ReferenceCountUtil.release(packet);
+                return;
             }
-        });
+            boolean isWildcard = ((InetSocketAddress) context.channel().localAddress())
+                    .getAddress()
+                    .isAnyLocalAddress();
+            ChannelFuture socket = isWildcard
+                    ? Objects.requireNonNull(sockets)
+                            .socketOf(((DatagramPacket) packet).recipient().getAddress())
+                    : null;
+            if (socket == null) {
+                context.fireChannelRead(packet);
+                return;
+            }
+            socket.addListener(bound -> {
+                ChannelInboundInvoker receiver =
+                        bound.isSuccess() ? socket.channel().pipeline() : context;
+                receiver.fireChannelRead(packet).fireChannelReadComplete();
+            });
+        }
     }
 
     private ChannelHandler createCodec(Supplier<QuicSslContext> tls, SegmentedWrites segmentedWrites) {
@@ -153,6 +183,11 @@ public final class Http3Listener {
                 .sslEngineProvider(channel -> tls.get().newEngine(channel.alloc()))
                 .tokenHandler(new RetryTokens(
                         Duration.ofSeconds(options.retryTokenSeconds()), () -> System.currentTimeMillis() / 1000))
+                .congestionControlAlgorithm(
+                        switch (options.congestionControl()) {
+                            case CUBIC -> QuicCongestionControlAlgorithm.CUBIC;
+                            case BBR -> QuicCongestionControlAlgorithm.BBR;
+                        })
                 .maxIdleTimeout(limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .initialMaxData(options.connectionWindowBytes())
                 .initialMaxStreamDataBidirectionalRemote(options.streamWindowBytes())
@@ -267,7 +302,7 @@ public final class Http3Listener {
     }
 
     /**
-     * Waits for the connections to close, aborts the rest, and closes the socket.
+     * Waits for the connections to close, aborts the rest, and closes the sockets.
      *
      * @return true if no connection had to be aborted
      */
@@ -283,9 +318,7 @@ public final class Http3Listener {
                 channel.closeFuture().await(1, TimeUnit.SECONDS);
             }
         }
-        if (socket != null) {
-            socket.close().awaitUninterruptibly();
-        }
+        Objects.requireNonNull(sockets).close();
         return allClosedInTime;
     }
 }

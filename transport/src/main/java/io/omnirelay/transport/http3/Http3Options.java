@@ -10,10 +10,29 @@ package io.omnirelay.transport.http3;
  * @param resetsMax the number of aborted streams after which a client is asked to reconnect, because each leaks some
  *     memory. Default 10,000; 10 to 1,000,000
  * @param retryTokenSeconds the lifetime of a QUIC address validation token. Default 10; 1 to 300
+ * @param congestionControl how the server decides how fast to send. Default CUBIC
  */
 public record Http3Options(
-        boolean enabled, int streamWindowBytes, int connectionWindowBytes, int resetsMax, int retryTokenSeconds) {
+        boolean enabled,
+        int streamWindowBytes,
+        int connectionWindowBytes,
+        int resetsMax,
+        int retryTokenSeconds,
+        CongestionControl congestionControl) {
     private static final Http3Options DEFAULTS = new Http3Options(true, 256 << 10, 4 << 20, 10_000, 10);
+
+    public enum CongestionControl {
+        /** Slows down at each lost packet. */
+        CUBIC,
+        /** Follows the measured bandwidth, and is therefore faster where packets are lost at random. */
+        BBR
+    }
+
+    /** Creates options with the default congestion control. */
+    public Http3Options(
+            boolean enabled, int streamWindowBytes, int connectionWindowBytes, int resetsMax, int retryTokenSeconds) {
+        this(enabled, streamWindowBytes, connectionWindowBytes, resetsMax, retryTokenSeconds, CongestionControl.CUBIC);
+    }
 
     public Http3Options {
         checkRange("streamWindowBytes", streamWindowBytes, 16 << 10, 16 << 20);

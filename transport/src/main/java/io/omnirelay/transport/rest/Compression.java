@@ -2,13 +2,13 @@ package io.omnirelay.transport.rest;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.omnirelay.transport.internal.ResponseCompression;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
 
 /**
  * Compresses a REST response with gzip if the client accepts it and the body is large enough.
@@ -59,19 +59,11 @@ final class Compression {
 
     private static byte[] gzip(byte[] body) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(Math.max(512, body.length / 4));
-        try (GZIPOutputStream gzip = new FastGzipStream(out)) {
+        try (OutputStream gzip = ResponseCompression.FAST_GZIP.compress(out)) {
             gzip.write(body);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return out.toByteArray();
-    }
-
-    /** Uses the fastest level, at which JSON already shrinks to a tenth. */
-    private static final class FastGzipStream extends GZIPOutputStream {
-        FastGzipStream(ByteArrayOutputStream out) throws IOException {
-            super(out);
-            def.setLevel(Deflater.BEST_SPEED);
-        }
     }
 }

@@ -24,6 +24,7 @@ import io.omnirelay.transport.grpc.wire.GrpcTimeout;
 import io.omnirelay.transport.grpc.wire.LoopQueue;
 import io.omnirelay.transport.grpc.wire.MessageReader;
 import io.omnirelay.transport.grpc.wire.MessageWriter;
+import io.omnirelay.transport.internal.Progress;
 import io.omnirelay.transport.rest.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final CallOptions options;
     private final @Nullable Duration heartbeatInterval;
+    private final LongConsumer progress;
     private final Context context = Context.current();
     private final Context.CancellationListener contextCancelled = this::contextCancelled;
     private final SerialExecutor callbackExecutor;
@@ -108,6 +111,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         Integer maxSizeOption = options.getMaxInboundMessageSize();
         this.reader = new MessageReader(maxSizeOption == null ? settings.messageBytesMax() : maxSizeOption);
         this.compressor = compressor(options.getCompressor());
+        this.progress = Progress.listener(options);
         this.heartbeatInterval = options.getOption(Heartbeat.INTERVAL);
         if (heartbeatInterval != null && heartbeatInterval.compareTo(Duration.ZERO) <= 0) {
             throw new IllegalArgumentException("the interval of a heartbeat must be positive: " + heartbeatInterval);
@@ -367,6 +371,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     }
 
     void onHeaders(Metadata metadata, @Nullable String encoding) {
+        progress.accept(Progress.HEADER_BYTES);
         if (encoding != null) {
             Decompressor codec = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (codec == null) {
@@ -380,6 +385,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     }
 
     void onData(ByteBuf bytes) {
+        progress.accept(bytes.readableBytes());
         if (!done) {
             reader.add(bytes);
             deliver();
@@ -388,6 +394,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
 
     /** Records the server's final status, which is delivered after the buffered messages. */
     void onTrailers(Status status, Metadata trailers) {
+        progress.accept(Progress.HEADER_BYTES);
         replayBuffer = null;
         finalStatus = reader.isPartial() && status.isOk() ? Http3ClientErrors.truncatedResponse() : status;
         finalTrailers = trailers;

@@ -3,7 +3,6 @@ package io.omnirelay.transport.grpc.bridge;
 import io.grpc.Attributes;
 import io.grpc.Codec;
 import io.grpc.Compressor;
-import io.grpc.CompressorRegistry;
 import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -18,6 +17,7 @@ import io.omnirelay.transport.grpc.wire.GrpcHeaders;
 import io.omnirelay.transport.grpc.wire.GrpcStatus;
 import io.omnirelay.transport.grpc.wire.MessageWriter;
 import io.omnirelay.transport.http.ConnectionInfo;
+import io.omnirelay.transport.internal.ResponseCompression;
 import io.omnirelay.transport.internal.call.AbstractCall;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -169,7 +169,7 @@ final class BridgeCall<Q, R> extends AbstractCall<Q, R> {
         if (headersSent) {
             throw new IllegalStateException("compression cannot be set after sendHeaders has been called");
         }
-        Compressor namedCompressor = CompressorRegistry.getDefaultInstance().lookupCompressor(name);
+        Compressor namedCompressor = ResponseCompression.COMPRESSORS.lookupCompressor(name);
         if (namedCompressor == null) {
             throw new IllegalArgumentException("no compressor is registered for the encoding " + name);
         }

@@ -20,6 +20,7 @@ import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.DeepMessages;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.internal.OverloadMessages;
+import io.omnirelay.transport.internal.ResponseCompression;
 import io.omnirelay.transport.internal.call.PendingEvents.Event;
 import io.omnirelay.transport.internal.call.SharedPool.Claim;
 import java.io.IOException;
@@ -91,6 +92,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     // Accessed only by the service.
     private boolean headersSent;
     private boolean messageSent;
+    private boolean compressesLargeMessages;
 
     /** Creates a call. {@code memoryClaim} is the reservation for its requests, and is closed when the call ends. */
     protected AbstractCall(
@@ -319,6 +321,9 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         }
         messageSent = true;
         try {
+            if (compressesLargeMessages) {
+                setMessageCompression(ResponseCompression.isWorthwhile(message));
+            }
             writeMessage(message);
         } catch (RuntimeException | Error e) {
             abort(logInternalError("the response cannot be encoded", e));
@@ -412,12 +417,21 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
 
     private void deliverEvent(Event event) {
         switch (event) {
-            case START -> listener = Objects.requireNonNull(handler.startCall(this, requestHeaders()));
+            case START -> startService();
             case READY -> listener().onReady();
             case MESSAGE -> deliver(events.takeRequest());
             case HALF_CLOSE -> listener().onHalfClose();
             case END -> notifyEnd();
         }
+    }
+
+    private void startService() {
+        Metadata headers = requestHeaders();
+        compressesLargeMessages = ResponseCompression.isRequested(headers);
+        if (compressesLargeMessages) {
+            setCompression(ResponseCompression.GZIP);
+        }
+        listener = Objects.requireNonNull(handler.startCall(this, headers));
     }
 
     private void deliver(@Nullable Request<Q> request) {

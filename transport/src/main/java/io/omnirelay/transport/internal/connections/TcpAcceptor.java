@@ -4,12 +4,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.omnirelay.transport.TransportEvents;
 
 /** The handler of a listening TCP channel that adds each accepted connection to a {@link ConnectionTable}. */
 @Sharable
 public final class TcpAcceptor extends ChannelInboundHandlerAdapter {
+    /** Data that the kernel has taken is sent in order, so it takes little: a small response can then pass a large one. */
+    private static final long UNSENT_BYTES_MAX = 32 << 10;
+
     private final ConnectionTable table;
     private final boolean countsOnlyHandshakes;
 
@@ -35,6 +39,9 @@ public final class TcpAcceptor extends ChannelInboundHandlerAdapter {
         if (slot == null) {
             connection.unsafe().closeForcibly();
             return;
+        }
+        if (connection instanceof EpollSocketChannel socket) {
+            socket.config().setTcpNotSentLowAt(UNSENT_BYTES_MAX);
         }
         connection.pipeline().addFirst(new StageReporter(slot));
         ctx.fireChannelRead(msg);

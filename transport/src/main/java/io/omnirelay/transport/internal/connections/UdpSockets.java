@@ -1,14 +1,12 @@
-package io.meshkit.dns;
+package io.omnirelay.transport.internal.connections;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
-import io.omnirelay.transport.http.EventLoops;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -16,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,41 +22,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The UDP sockets of the DNS server.
+ * The UDP sockets of a DNS or HTTP/3 server.
  *
- * <p>A client ignores a response from an address other than the one that it queried (RFC 2181, 4.1). A socket bound to
+ * <p>A client ignores a response from an address other than the one to which it has sent. A socket bound to
  * the wildcard address sends from whichever address the routing table picks, and Netty cannot override that. So each
  * local address gets its own socket: those of the interfaces at start-up, and on Linux any other IPv4 address on its
- * first query. Thread-safe.
+ * first packet. Thread-safe.
  */
-final class UdpSockets {
+public final class UdpSockets {
     private static final Logger LOG = LoggerFactory.getLogger(UdpSockets.class);
 
     /**
-     * The maximum number of per-address sockets opened at start-up. Later queries may raise the total to twice this.
+     * The maximum number of per-address sockets opened at start-up. Later packets may raise the total to twice this.
      */
     private static final int SOCKETS_MAX = 32;
-
-    /** Holds a burst of queries, of which Linux's default holds about 250. The kernel may grant less. */
-    private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
     private final Bootstrap bootstrap;
     private final InetSocketAddress address;
     private final Map<InetAddress, ChannelFuture> byAddress = new HashMap<>();
+    private boolean closed;
 
     /**
      * Prepares the sockets without binding them.
      *
-     * @param handler the handler that all sockets share
+     * @param bootstrap creates each socket, and is changed here
      */
-    UdpSockets(EventLoops loops, InetSocketAddress address, ChannelHandler handler) {
+    public UdpSockets(Bootstrap bootstrap, InetSocketAddress address) {
         this.address = address;
-        this.bootstrap = new Bootstrap()
-                .group(loops.workers())
-                .channel(loops.datagramType())
-                .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
-                .handler(handler);
-        if (isWildcard() && loops.datagramType() == EpollDatagramChannel.class) {
+        this.bootstrap = bootstrap;
+        if (isWildcard() && Epoll.isAvailable()) {
             // The wildcard socket and the per-address sockets must share the port. Unlike SO_REUSEADDR, SO_REUSEPORT
             // does not let processes of other users bind it too.
             bootstrap.option(EpollChannelOption.SO_REUSEPORT, true).option(EpollChannelOption.IP_RECVORIGDSTADDR, true);
@@ -70,8 +63,11 @@ final class UdpSockets {
         return !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
     }
 
-    ChannelFuture bind() {
+    public ChannelFuture bind() {
         ChannelFuture bindResult = bootstrap.bind(address).awaitUninterruptibly();
+        synchronized (this) {
+            byAddress.put(address.getAddress(), bindResult);
+        }
         if (bindResult.isSuccess() && isWildcard()) {
             boolean ipv6 =
                     ((InetSocketAddress) bindResult.channel().localAddress()).getAddress() instanceof Inet6Address;
@@ -85,9 +81,7 @@ final class UdpSockets {
                         .forEach(ChannelFuture::awaitUninterruptibly);
             } catch (SocketException e) {
                 LOG.warn(
-                        "Failed to list the addresses of this machine; DNS responses may come from an address other"
-                                + " than the one that was queried, and clients ignore such responses. If DNS queries"
-                                + " time out, restart this process",
+                        "Failed to list the addresses of this machine; responses over UDP may come from another address, and clients ignore such responses. If DNS or HTTP/3 times out, restart this process",
                         e);
             }
         }
@@ -98,9 +92,8 @@ final class UdpSockets {
      * Sends the response from the queried address if a socket can be bound to it, and otherwise from the receiving
      * socket.
      */
-    void send(Channel receiver, InetAddress queriedAddress, DatagramPacket response) {
-        ChannelFuture addressSocket =
-                isWildcard() && !queriedAddress.isAnyLocalAddress() ? getOrBindSocket(queriedAddress) : null;
+    public void send(Channel receiver, InetAddress queriedAddress, DatagramPacket response) {
+        ChannelFuture addressSocket = socketOf(queriedAddress);
         if (addressSocket == null) {
             var unused = receiver.writeAndFlush(response);
         } else {
@@ -109,9 +102,23 @@ final class UdpSockets {
         }
     }
 
+    /** Returns the socket of a local address, which may still be binding. Returns null if the main socket must serve it. */
+    public @Nullable ChannelFuture socketOf(InetAddress local) {
+        return isWildcard() && !local.isAnyLocalAddress() ? getOrBindSocket(local) : null;
+    }
+
+    public void close() {
+        List<ChannelFuture> sockets;
+        synchronized (this) {
+            closed = true;
+            sockets = List.copyOf(byAddress.values());
+        }
+        sockets.forEach(socket -> socket.channel().close().awaitUninterruptibly());
+    }
+
     private synchronized @Nullable ChannelFuture getOrBindSocket(InetAddress local) {
         ChannelFuture socket = byAddress.get(local);
-        if (socket == null && byAddress.size() < 2 * SOCKETS_MAX) {
+        if (socket == null && !closed && byAddress.size() < 2 * SOCKETS_MAX) {
             socket = bootstrap.bind(local, address.getPort());
             byAddress.put(local, socket);
         }
