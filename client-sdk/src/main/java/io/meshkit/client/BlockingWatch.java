@@ -106,6 +106,11 @@ public final class BlockingWatch implements BackgroundTask, AutoCloseable {
         return signals.poll();
     }
 
+    /** Returns the bytes that have arrived so far. They also grow while {@link #next} waits for the rest of a large message. */
+    public long bytesReceived() {
+        return Watches.bytesReceived(watch);
+    }
+
     /** Returns true if no more signals will arrive. */
     public synchronized boolean hasEnded() {
         return ended;

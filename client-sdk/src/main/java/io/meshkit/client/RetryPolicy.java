@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param initialBackoff the positive upper bound of the first delay, which doubles with each round
  * @param maxBackoff the upper bound of every delay, at least initialBackoff
  * @param attemptTimeout the positive time after which a retryable attempt is abandoned for another node. If it is too
- *     short, slow mutations never finish; if it is too long, a paused node delays calls by this much. A read that has
+ *     short, slow mutations never finish; if it is too long, a paused node delays calls by this much. For lists and other large transfers, only the time in which nothing arrives counts. A read that has
  *     timed out gets twice as long for its next attempt, and GetStateHash is limited only by its deadline
  */
 public record RetryPolicy(Duration initialBackoff, Duration maxBackoff, Duration attemptTimeout) {

@@ -1,11 +1,13 @@
 package io.meshkit.server.config;
 
+import static io.meshkit.server.config.Setting.choice;
 import static io.meshkit.server.config.Setting.number;
 import static io.meshkit.server.config.Setting.toggle;
 
 import io.meshkit.domain.usage.StorageLimits;
 import io.omnirelay.transport.http3.Http3Options;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Declares the {@code limits.*} and {@code http3.*} settings, which limit requests, connections and streams, and reads
@@ -149,6 +151,11 @@ final class LimitsSettings {
                             64 * MIB,
                             "HTTP/3 flow-control window of a whole connection; at least http3.stream-window-bytes.")
                     .hazard("callers can fill this much memory, multiplied by limits.connections-max"),
+            choice(
+                    "http3.congestion-control",
+                    "cubic",
+                    List.of("cubic", "bbr"),
+                    "How HTTP/3 decides how fast to send. bbr is faster where packets are lost at random."),
             number(
                     "http3.resets-max",
                     "streams",
@@ -196,6 +203,8 @@ final class LimitsSettings {
                 streamWindowBytes,
                 Math.max(streamWindowBytes, connectionWindowBytes),
                 (int) values.number("http3.resets-max"),
-                (int) values.number("http3.retry-token-seconds"));
+                (int) values.number("http3.retry-token-seconds"),
+                Http3Options.CongestionControl.valueOf(
+                        values.text("http3.congestion-control").toUpperCase(Locale.ROOT)));
     }
 }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Maintains one gRPC channel to each other member, and replaces connections that have silently died.
  *
  * <p>A connection that was cut without a reset looks open for many minutes while the kernel retransmits. So a member
- * from which nothing has arrived for 2 s is pinged, and after 4 s its channel is replaced, which fails the calls in
+ * from which nothing has arrived for 0.5 s is pinged, and after 2.5 s its channel is replaced, which fails the calls in
  * progress. gRPC's own keep-alive is too slow for that, because its minimum interval is 10 s. Thread-safe.
  */
 public final class MemberChannels implements AutoCloseable {
@@ -34,8 +34,8 @@ public final class MemberChannels implements AutoCloseable {
     /** The check interval. Each check also resets gRPC's reconnect backoff, which would grow to minutes. */
     private static final long CHECK_INTERVAL_MS = 100;
 
-    private static final int CHECKS_BEFORE_PING = 20;
-    private static final int CHECKS_BEFORE_CLOSING = 40;
+    private static final int CHECKS_BEFORE_PING = 5;
+    private static final int CHECKS_BEFORE_CLOSING = 25;
 
     private final MemberDirectory directory;
     private final MemberTls tls;
@@ -63,7 +63,7 @@ public final class MemberChannels implements AutoCloseable {
         return new MemberChannels(directory, tls, executor);
     }
 
-    /** Sets a listener that is called every 4 s for each silent member. It must not block. */
+    /** Sets a listener that is called every 2.5 s for each silent member. It must not block. */
     public void onSilence(Consumer<NodeId> listener) {
         onSilence = listener;
     }

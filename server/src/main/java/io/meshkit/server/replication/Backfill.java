@@ -82,6 +82,7 @@ final class Backfill implements AutoCloseable {
 
     private WatchResponse readNext(BlockingWatch watch) throws InterruptedException {
         while (true) {
+            long bytesBefore = watch.bytesReceived();
             WatchSignal signal = watch.next(READ_TIMEOUT);
             if (signal instanceof WatchSignal.Received(WatchResponse message)) {
                 return message;
@@ -89,7 +90,8 @@ final class Backfill implements AutoCloseable {
             if (signal instanceof WatchSignal.Disconnected(RegistryException cause)) {
                 throw cause;
             }
-            if (!(signal instanceof WatchSignal.Connected)) {
+            boolean isArriving = signal == null && watch.bytesReceived() > bytesBefore;
+            if (!isArriving && !(signal instanceof WatchSignal.Connected)) {
                 throw ReplicationErrors.copyInterrupted(recordCount);
             }
         }

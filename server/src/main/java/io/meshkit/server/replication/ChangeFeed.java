@@ -155,6 +155,7 @@ final class ChangeFeed implements AutoCloseable {
         try (BlockingWatch watch = watch(request)) {
             Deadline stallDeadline = Deadline.inMs(STALLED_MS);
             while (!closed) {
+                long bytesBefore = watch.bytesReceived();
                 WatchSignal signal = watch.next(POLL_TIMEOUT);
                 window.throwIfFailed();
                 if (signal instanceof WatchSignal.Received(WatchResponse message) && message.hasChange()) {
@@ -170,6 +171,9 @@ final class ChangeFeed implements AutoCloseable {
                 if (localState.getPosition().getSequence()
                         >= source.lastResult().status().getState().getPosition().getSequence()) {
                     recordProgress(0);
+                    stallDeadline = Deadline.inMs(STALLED_MS);
+                } else if (signal == null && watch.bytesReceived() > bytesBefore) {
+                    // A large change is arriving over a slow link.
                     stallDeadline = Deadline.inMs(STALLED_MS);
                 } else if (stallDeadline.passed()) {
                     return;

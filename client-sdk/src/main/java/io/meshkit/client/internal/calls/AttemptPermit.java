@@ -46,11 +46,6 @@ public final class AttemptPermit {
         node.recordConnected(generation);
     }
 
-    /** Reports that a message has arrived on a stream. */
-    public void dataReceived() {
-        node.health().dataReceived();
-    }
-
     /** Reports that the node responded. */
     public void recordResponse(Route route) {
         node.recordResponse(route);

@@ -1,13 +1,16 @@
 package io.meshkit.client.internal.calls;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.meshkit.client.Negotiated;
+import io.meshkit.client.TransportKind;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
+import io.omnirelay.transport.internal.Progress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +33,9 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
 
         /** Called periodically while the attempt is in flight; see {@link InFlight#check}. */
         void check(CallAttempt<R> attempt, boolean unhealthy);
+
+        /** Returns true if an attempt that may still be applied can be given up for another. */
+        boolean isRepeatable();
     }
 
     private final AttemptPermit permit;
@@ -40,6 +46,12 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
     private volatile @Nullable Route route;
     private volatile @Nullable ClientCall<?, R> call;
     private volatile boolean cancelled;
+    private volatile @Nullable Channel connection;
+    private volatile @Nullable BulkTransfer transfer;
+
+    /** Why the client has given up the attempt, which is reported in place of the cancellation. */
+    private volatile @Nullable Status abortStatus;
+
     private final TransportHeaders transport = new TransportHeaders();
     private @Nullable R response;
 
@@ -78,12 +90,25 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
         return !awaitingRoute.get();
     }
 
-    /** Sends the request. From this point on, a mutation may have been applied. */
-    <Q> void send(Route chosenRoute, MethodDescriptor<Q, R> method, Q request, Metadata headers, long timeoutNanos) {
+    /**
+     * Sends the request. From this point on, a mutation may have been applied.
+     *
+     * @param bulkTransfer null unless the call needs a stream of its own
+     */
+    <Q> void send(
+            Route chosenRoute,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Metadata headers,
+            long timeoutNanos,
+            @Nullable BulkTransfer bulkTransfer) {
         TransportHeaders.putDowngrade(chosenRoute, headers);
-        ClientCall<Q, R> clientCall = chosenRoute
-                .channel()
-                .newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
+        connection = chosenRoute.withoutSession();
+        transfer = bulkTransfer;
+        ClientCall<Q, R> clientCall = bulkTransfer == null
+                ? chosenRoute.channel().newCall(method, options)
+                : chosenRoute.withoutSession().newCall(method, Progress.observe(options, bulkTransfer));
         clientCall.start(this, headers);
         // Like gRPC's own stubs, request two messages so that an unexpected second one is detected.
         clientCall.request(2);
@@ -135,6 +160,35 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
         return false;
     }
 
+    @Nullable
+    BulkTransfer transfer() {
+        return transfer;
+    }
+
+    @Override
+    public boolean isUploading() {
+        BulkTransfer current = transfer;
+        return current != null
+                && current.silentNanos() < 0
+                && Objects.requireNonNull(route).kind() != TransportKind.HTTP3;
+    }
+
+    @Override
+    public void connectionReplaced(Channel replaced) {
+        if (replaced == connection && owner.isRepeatable()) {
+            abort(Status.UNAVAILABLE.withDescription("nothing arrives on the connection"));
+        }
+    }
+
+    /** Fails an attempt that was sent, as if its transport had. */
+    void abort(Status status) {
+        ClientCall<?, R> clientCall = call;
+        if (clientCall != null) {
+            abortStatus = status;
+            clientCall.cancel("the client has given up the attempt", null);
+        }
+    }
+
     /** gRPC calls this once the call can send, which shows that a connection to the node exists. */
     @Override
     public void onReady() {
@@ -154,8 +208,17 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
     @Override
     public void onClose(Status status, Metadata trailers) {
         call = null;
+        BulkTransfer current = transfer;
+        if (current != null) {
+            current.end();
+        }
         try {
-            onCallClosed(Objects.requireNonNull(route), status, trailers);
+            onCallClosed(
+                    Objects.requireNonNull(route),
+                    status.getCode() == Status.Code.CANCELLED
+                            ? Objects.requireNonNullElse(abortStatus, status)
+                            : status,
+                    trailers);
         } finally {
             permit.end();
         }

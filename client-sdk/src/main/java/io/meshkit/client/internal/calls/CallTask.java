@@ -3,6 +3,7 @@ package io.meshkit.client.internal.calls;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallReport;
@@ -20,6 +21,7 @@ import io.meshkit.options.VerbKind;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.ReadLevel;
+import io.omnirelay.transport.internal.ResponseCompression;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -247,32 +249,57 @@ public final class CallTask<Q extends Message, R extends Message>
             }
             return;
         }
-        long allowedNanos = settings.retries() && traits.isIdempotent()
+        NodeChannel node = attempt.node();
+        BulkTransfer transfer = node.isBulk(method, traits, request)
+                ? new BulkTransfer(node, context::nanoTime, request.getSerializedSize())
+                : null;
+        // The length of a compressed response can reveal a secret in it, and only mutations return secrets.
+        if (transfer != null && traits.readOnly() && node.speed().isSlow(context.nanoTime())) {
+            ResponseCompression.request(headers);
+        }
+        // For a bulk transfer, the attempt's timeout counts only the time without progress.
+        long allowedNanos = hasAttemptTimeout() && transfer == null
                 ? Math.min(remainingNanos, attemptTimeoutNanos)
                 : remainingNanos;
         try {
             attempt.send(
-                    hooks.isBackground() ? attempt.node().backgroundRoute(route, request) : route,
+                    hooks.isBackground() ? node.backgroundRoute(route, request) : route,
                     method,
                     request,
                     headers,
-                    allowedNanos);
+                    allowedNanos,
+                    transfer);
         } catch (RuntimeException e) {
             attempt.cancel();
             failLocally(e);
         }
     }
 
+    private boolean hasAttemptTimeout() {
+        return settings.retries() && traits.isIdempotent();
+    }
+
+    @Override
+    public boolean isRepeatable() {
+        return settings.retries() && traits.hedging() != Hedging.NEVER;
+    }
+
     /** Called periodically for an attempt in flight, to enforce the deadline and to hedge. */
     @Override
     public void check(CallAttempt<R> attempt, boolean unhealthy) {
         long now = context.nanoTime();
+        BulkTransfer transfer = attempt.transfer();
         if (now - deadlineNanos >= DEADLINE_GRACE_NANOS) {
             // The I/O threads may be stuck, and must not keep the caller waiting.
             if (attempt.claimOutcome()) {
                 giveUp(Failures.responseTimeout(attempt.node()), info(attempt));
             }
-        } else if (settings.retries() && regionRoute.pinnedNodeId() == null && (unhealthy || isLate(attempt, now))) {
+        } else if (transfer != null && hasAttemptTimeout() && transfer.silentNanos() >= attemptTimeoutNanos) {
+            attempt.abort(Status.DEADLINE_EXCEEDED);
+        } else if (settings.retries()
+                && regionRoute.pinnedNodeId() == null
+                && (transfer == null || !transfer.isReceiving())
+                && (unhealthy || isLate(attempt, now))) {
             hedge(attempt);
         }
     }
@@ -412,6 +439,7 @@ public final class CallTask<Q extends Message, R extends Message>
         if (tookNanos < NodeHealth.CALL_INTERVAL_NANOS || traits.hedging() == Hedging.IF_LATE) {
             context.latency().add(tookNanos);
         }
+        attempt.node().recordSuccess(method, traits, response, tookNanos);
         regionRoute.recordAccepted(attempt.node(), false);
         context.learnLeaderFrom(regionRoute.router(), attempt.node(), traits, response);
         ResponseInfo info = Objects.requireNonNull(info(attempt));

@@ -1,5 +1,7 @@
 package io.meshkit.client.internal.calls;
 
+import io.grpc.Channel;
+
 /**
  * A call attempt or watch stream that is waiting for a response from a node. The node's {@link NodeHealth} checks it
  * periodically, so that it can move to another node or enforce its deadline.
@@ -14,4 +16,12 @@ public interface InFlight {
 
     /** Returns true for a long-lived stream, for which a long wait is normal. */
     boolean isStream();
+
+    /** Returns true while a large request may be on its way over TCP, where probes wait behind it. */
+    default boolean isUploading() {
+        return false;
+    }
+
+    /** Called when a connection to the node was silent, so that what is waiting on it can begin again on the next one. */
+    default void connectionReplaced(Channel connection) {}
 }

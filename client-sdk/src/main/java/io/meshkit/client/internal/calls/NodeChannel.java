@@ -2,6 +2,8 @@ package io.meshkit.client.internal.calls;
 
 import com.google.protobuf.Message;
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.DowngradeEvent;
@@ -19,6 +21,8 @@ import io.omnirelay.transport.client.SharedTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +44,19 @@ public final class NodeChannel {
     private final NodeTransport transport;
     private final NodeBackoff backoff;
     private final NodeHealth health;
+    private final CallContext context;
+    private final PathSpeed speed = new PathSpeed();
+
+    /** The RPCs besides lists that have had a large response. */
+    private final Set<MethodDescriptor<?, ?>> bulkMethods = ConcurrentHashMap.newKeySet();
 
     NodeChannel(NodeChannels channels, TransportCounts counts, NodeTransport transport, CallContext context) {
         this.channels = channels;
         this.counts = counts;
         this.transport = transport;
-        this.health =
-                new NodeHealth(context, callback -> probe(context.retryPolicy().attemptTimeout(), callback));
+        this.context = context;
+        this.health = new NodeHealth(
+                context, channels, callback -> probe(context.retryPolicy().attemptTimeout(), callback));
         this.backoff = new NodeBackoff(
                 context::nanoTime,
                 round -> Backoff.nanos(context.retryPolicy(), round),
@@ -184,6 +194,31 @@ public final class NodeChannel {
         return new Route(route.kind(), channel, route.downgrade());
     }
 
+    /** Returns true if the call may carry so much data that it would hold up the other calls of a session. */
+    boolean isBulk(MethodDescriptor<?, ?> method, MethodTraits traits, Message request) {
+        return traits.isList() || bulkMethods.contains(method) || request.getSerializedSize() >= PathSpeed.LARGE_BYTES;
+    }
+
+    /** Learns from a successful attempt how large the RPC's responses are, and how near the node is. */
+    void recordSuccess(MethodDescriptor<?, ?> method, MethodTraits traits, Message response, long tookNanos) {
+        speed.recordRoundTrip(tookNanos);
+        if (!traits.isList() && response.getSerializedSize() >= PathSpeed.LARGE_BYTES) {
+            bulkMethods.add(method);
+        }
+        if (speed.isDistant() && (traits.isList() || bulkMethods.contains(method))) {
+            // Large responses take long on any network, so a probe must measure the round trip.
+            var unused = health.isConfirmed();
+        }
+    }
+
+    PathSpeed speed() {
+        return speed;
+    }
+
+    long bytesReceived() {
+        return channels.bytesReceived();
+    }
+
     /** Reserves a stream for a watch. The caller must release it. */
     public WatchConnections.Reservation reserveWatchStream(Route route) {
         return watchConnections.reserve(route.kind(), index -> channels.watchChannel(route, index));
@@ -237,15 +272,24 @@ public final class NodeChannel {
     }
 
     private void probe(Duration timeout, Consumer<NodeHealth.ProbeResult> callback) {
-        chooseBackgroundRoute(route -> HealthProbe.send(route.withoutSession(), timeout, (result, status) -> {
-            callback.accept(result);
-            // SILENT means that the node did not respond.
-            if (result.status() == NodeHealth.Status.SILENT) {
-                backgroundRequestFailed(route, Failures.fromStatus(status, null, this));
-            } else {
-                backoff.markReachable();
-            }
-        }));
+        chooseBackgroundRoute(route -> {
+            long sentNanos = context.nanoTime();
+            long bytesBefore = bytesReceived();
+            HealthProbe.send(route.withoutSession(), timeout, (result, status) -> {
+                if (result.status() != NodeHealth.Status.SILENT) {
+                    speed.recordRoundTrip(context.nanoTime() - sentNanos);
+                    callback.accept(result);
+                    backoff.markReachable();
+                } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && bytesReceived() > bytesBefore) {
+                    // The probe has waited behind other data, so it proves nothing.
+                    callback.accept(new NodeHealth.ProbeResult(NodeHealth.Status.SUSPECT, 0));
+                } else {
+                    callback.accept(result);
+                    backgroundRequestFailed(route, Failures.fromStatus(status, null, this));
+                }
+            });
+            channels.probeOthers(route.withoutSession(), timeout);
+        });
     }
 
     public TransportStats.Node stats() {

@@ -14,8 +14,11 @@ import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.client.session.SessionChannel;
 import io.omnirelay.transport.client.session.SessionOptions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,8 @@ final class NodeChannels {
     private final Endpoint endpoint;
     private final SharedTls tls;
     private final @Nullable Supplier<Metadata> sessionHeaders;
-    private final Map<Key, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<Key, MonitoredChannel> channels = new ConcurrentHashMap<>();
+    private final AtomicLong bytesReceived = new AtomicLong();
     private final Map<TransportKind, Channel> callChannels = new ConcurrentHashMap<>();
     private boolean closed;
 
@@ -74,7 +78,7 @@ final class NodeChannels {
      * @throws UnsupportedOperationException for HTTP/3, if the native QUIC library does not load or the Netty version
      *     is incompatible
      */
-    ManagedChannel channel(TransportKind kind) {
+    MonitoredChannel channel(TransportKind kind) {
         return channel(Key.forCalls(kind));
     }
 
@@ -93,16 +97,18 @@ final class NodeChannels {
         return plain == channels.get(Key.forCalls(route.kind())) ? channel(key) : plain;
     }
 
-    private ManagedChannel channel(Key key) {
-        ManagedChannel existing = channels.get(key);
+    private MonitoredChannel channel(Key key) {
+        MonitoredChannel existing = channels.get(key);
         // Created outside the lock, because the first channel of a process is slow and must not block other transports.
-        return existing != null ? existing : cache(key, create(key.kind()));
+        return existing != null
+                ? existing
+                : cache(key, new MonitoredChannel(create(key.kind()), bytesReceived::addAndGet));
     }
 
-    private synchronized ManagedChannel cache(Key key, ManagedChannel newChannel) {
-        ManagedChannel cachedChannel = channels.putIfAbsent(key, newChannel);
+    private synchronized MonitoredChannel cache(Key key, MonitoredChannel newChannel) {
+        MonitoredChannel cachedChannel = channels.putIfAbsent(key, newChannel);
         if (closed || cachedChannel != null) {
-            newChannel.shutdownNow();
+            newChannel.managed().shutdownNow();
         }
         return cachedChannel == null ? newChannel : cachedChannel;
     }
@@ -113,7 +119,7 @@ final class NodeChannels {
         if (existing != null) {
             return existing;
         }
-        ManagedChannel channel = channel(kind);
+        Channel channel = channel(kind);
         return callChannels.computeIfAbsent(
                 kind,
                 unused -> sessionHeaders == null
@@ -123,7 +129,7 @@ final class NodeChannels {
 
     /** Like {@link #channel}, for callers that need the HTTP/3-specific methods. */
     Http3Channel http3() {
-        return (Http3Channel) channel(TransportKind.HTTP3);
+        return (Http3Channel) channel(TransportKind.HTTP3).managed();
     }
 
     private ManagedChannel create(TransportKind kind) {
@@ -174,7 +180,8 @@ final class NodeChannels {
      * plain reset, gRPC would fail calls with the old error until it had reconnected.
      */
     synchronized void resetBackoff() {
-        for (ManagedChannel channel : channels.values()) {
+        for (MonitoredChannel connection : channels.values()) {
+            ManagedChannel channel = connection.managed();
             if (channel instanceof Http3Channel) {
                 channel.resetConnectBackoff();
             } else if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
@@ -183,9 +190,36 @@ final class NodeChannels {
         }
     }
 
+    /** Returns the bytes that have arrived from the node on all connections. */
+    long bytesReceived() {
+        return bytesReceived.get();
+    }
+
+    /** Probes the connections that are in use besides this one. Behind a load balancer, each can lead to another host. */
+    void probeOthers(Channel probed, Duration timeout) {
+        channels.values().stream()
+                .filter(channel -> channel != probed && channel.needsProbe())
+                .forEach(channel -> HealthProbe.send(channel, timeout, (result, status) -> {}));
+    }
+
+    /** Counts a period for each connection, and replaces and returns those that have been silent for too long. */
+    List<Channel> replaceSilent(long periodNanos, long limitNanos) {
+        List<Channel> replaced = new ArrayList<>();
+        channels.forEach((key, channel) -> {
+            if (channel.countSilence(periodNanos, limitNanos)) {
+                channel.replace();
+                if (key.purpose() == Purpose.CALLS && callChannels.get(key.kind()) instanceof SessionChannel session) {
+                    session.reopen();
+                }
+                replaced.add(channel);
+            }
+        });
+        return replaced;
+    }
+
     /** Makes new calls use new connections. Calls and streams in flight finish on the old ones. */
     synchronized void reconnect() {
-        channels.values().forEach(ManagedChannel::enterIdle);
+        channels.values().forEach(channel -> channel.managed().enterIdle());
         for (Channel callChannel : callChannels.values()) {
             if (callChannel instanceof SessionChannel session) {
                 session.reopen();
@@ -196,6 +230,6 @@ final class NodeChannels {
     /** Closes the channels, which cancels all calls immediately. */
     synchronized void close() {
         closed = true;
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.values().forEach(channel -> channel.managed().shutdownNow());
     }
 }

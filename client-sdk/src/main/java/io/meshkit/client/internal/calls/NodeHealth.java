@@ -1,6 +1,7 @@
 package io.meshkit.client.internal.calls;
 
 import io.meshkit.client.internal.supervision.Backoff;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,8 @@ import java.util.function.Consumer;
  *
  * <p>When a call or watch has waited for the node for a while, the node is sent a health probe. If it does not respond
  * in time, or reports that it cannot serve, it is taken out of rotation and the waiting calls are notified. It is then
- * probed with backoff until it recovers. An idle client sends no probes. Thread-safe.
+ * probed with backoff until it recovers. Any bytes that arrive count as a sign of life, and a connection on which nothing
+ * arrives for longer is replaced. An idle client sends no probes. Thread-safe.
  */
 final class NodeHealth {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -23,6 +25,9 @@ final class NodeHealth {
     private static final long STREAM_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
     /** The minimum timeout of a probe, which is longer than a node's usual garbage collection pauses. */
     private static final long TIMEOUT_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The least silence after a probe for which a connection is replaced. That costs a handshake, so it comes later. */
+    private static final long REPLACE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     private static final long PROBE_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -52,6 +57,7 @@ final class NodeHealth {
 
     private final CallContext context;
     private final Prober prober;
+    private final NodeChannels channels;
     /** The waiting calls and watches, with their start times. */
     private final Map<InFlight, Long> inFlight = new ConcurrentHashMap<>();
 
@@ -69,11 +75,13 @@ final class NodeHealth {
      */
     private int silentTicks;
 
+    private long bytesAtLastTick;
     private int failures;
     private long nextProbeNanos;
     private long confirmedUntilNanos;
 
-    NodeHealth(CallContext context, Prober prober) {
+    NodeHealth(CallContext context, NodeChannels channels, Prober prober) {
+        this.channels = channels;
         this.context = context;
         this.prober = prober;
         long now = context.nanoTime();
@@ -119,15 +127,6 @@ final class NodeHealth {
         return callCount.get();
     }
 
-    /**
-     * Records that data arrived from the node. The node is then alive, even if a probe's response is delayed behind
-     * that data.
-     */
-    void dataReceived() {
-        receivedSinceTick = true;
-        everResponded = true;
-    }
-
     /** Returns true if the node has ever responded. If not, a call to it must first wait for a connection. */
     boolean hasEverResponded() {
         return everResponded;
@@ -135,7 +134,8 @@ final class NodeHealth {
 
     /** Records a response. A NOT_SERVING node still responds to some calls, so only a probe restores it. */
     void recordResponse() {
-        dataReceived();
+        receivedSinceTick = true;
+        everResponded = true;
         if (status != Status.SERVING) {
             synchronized (this) {
                 if (status != Status.NOT_SERVING) {
@@ -164,7 +164,12 @@ final class NodeHealth {
             return;
         }
         scheduleTick();
-        countSilence();
+        if (inFlight.keySet().stream().noneMatch(InFlight::isUploading)) {
+            countSilence();
+            channels.replaceSilent(TICK_NANOS, context.latency().timeoutNanos(REPLACE_MIN_NANOS))
+                    .forEach(connection ->
+                            List.copyOf(inFlight.keySet()).forEach(waiter -> waiter.connectionReplaced(connection)));
+        }
         if (isProbeDue()) {
             probe();
         }
@@ -173,7 +178,14 @@ final class NodeHealth {
     }
 
     private synchronized void countSilence() {
-        silentTicks = receivedSinceTick || !probing ? 0 : silentTicks + 1;
+        long bytes = channels.bytesReceived();
+        boolean hasProgressed = bytes != bytesAtLastTick;
+        bytesAtLastTick = bytes;
+        // The node is alive even if the probe's response is waiting behind these bytes.
+        if (hasProgressed && status == Status.SILENT && silentTicks > 0) {
+            status = Status.SUSPECT;
+        }
+        silentTicks = hasProgressed || receivedSinceTick || !probing ? 0 : silentTicks + 1;
         receivedSinceTick = false;
         // The probe timeout adapts to the measured latency.
         if (silentTicks * TICK_NANOS >= context.latency().timeoutNanos(TIMEOUT_MIN_NANOS)) {

@@ -82,6 +82,10 @@ final class WatchErrors {
                 "");
     }
 
+    static Failure connectionSilent(NodeChannel node) {
+        return localFailure(ErrorCode.NO_QUORUM, "nothing arrives on the connection to node " + node.endpoint(), "");
+    }
+
     static Failure streamEnded(NodeChannel node) {
         return localFailure(
                 ErrorCode.NO_QUORUM, "node " + node.endpoint() + " ended the stream: it may be shutting down", "");

@@ -31,6 +31,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
     private final Queue<WatchSignal> signals = new ArrayDeque<>();
     private final Set<NodeChannel> triedNodes = new HashSet<>();
     private final WatchTimer timer;
+    private final AtomicLong bytesReceived = new AtomicLong();
 
     /** The region to which the revisions and tokens of the resume state belong. */
     private NodeRouter region;
@@ -74,6 +76,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
     private long backoffEndNanos;
     private boolean awaitingMessage;
     private long silenceEndNanos;
+    private volatile long lastBytesNanos;
     private long openedAtNanos;
     private int rounds;
     private int attempts;
@@ -137,6 +140,16 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
 
     String token() {
         return resumeState.token();
+    }
+
+    /** Thread-safe. */
+    long bytesReceived() {
+        return bytesReceived.get();
+    }
+
+    private void onBytes(long bytes) {
+        lastBytesNanos = context.nanoTime();
+        bytesReceived.addAndGet(bytes);
     }
 
     private void end(@Nullable RegistryException failure) {
@@ -229,7 +242,8 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         attempts++;
         Message request = spec.requestWith(
                 resumeState.begin().toBuilder().setBatched(true).build());
-        WatchStream opening = new WatchStream(permit, watches.executor(), wake, this::leaveUnhealthyNode);
+        WatchStream opening =
+                new WatchStream(permit, watches.executor(), wake, this::onBytes, this::leaveUnhealthyNode);
         stream = opening;
         awaitingMessage = false;
         opening.start(spec.method(), request, requestHeaders);
@@ -318,6 +332,10 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         if (!awaitingMessage) {
             awaitingMessage = true;
             silenceEndNanos = context.nanoTime() + allowed.toNanos();
+        }
+        // A large message can take longer than that to arrive.
+        if (bytesReceived.get() > 0 && lastBytesNanos + allowed.toNanos() - silenceEndNanos > 0) {
+            silenceEndNanos = lastBytesNanos + allowed.toNanos();
         }
         if (!timer.hasPassed(silenceEndNanos)) {
             return false;

@@ -2,6 +2,7 @@ package io.meshkit.client.internal.watches;
 
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -16,6 +17,7 @@ import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.client.internal.calls.TransportHeaders;
 import io.meshkit.client.internal.calls.WatchConnections;
 import io.meshkit.v1.WatchResponse;
+import io.omnirelay.transport.internal.Progress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,6 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
     private final Consumer<WatchStream> onUnhealthyNode;
     private final Executor executor;
     private final Runnable onArrival;
+    private final LongConsumer onBytes;
     private final ReadAhead readAhead = new ReadAhead();
     private final long startNanos = System.nanoTime();
     private final Queue<Arrival> arrivals = new ConcurrentLinkedQueue<>();
@@ -60,9 +64,16 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
      * Creates the stream.
      * @param executor runs the transport's callbacks, whose own pool would start a thread for each busy stream
      * @param onArrival called when {@link #poll} has something new
+     * @param onBytes receives the size of each part of a message that arrives
      * @param onUnhealthyNode called repeatedly while the node is unhealthy; must not block
      */
-    WatchStream(AttemptPermit permit, Executor executor, Runnable onArrival, Consumer<WatchStream> onUnhealthyNode) {
+    WatchStream(
+            AttemptPermit permit,
+            Executor executor,
+            Runnable onArrival,
+            LongConsumer onBytes,
+            Consumer<WatchStream> onUnhealthyNode) {
+        this.onBytes = onBytes;
         this.executor = executor;
         this.onArrival = onArrival;
         this.permit = permit;
@@ -84,8 +95,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
         TransportHeaders.putDowngrade(chosenRoute, headers);
         try {
             reservation = permit.node().reserveWatchStream(chosenRoute);
-            ClientCall<Message, WatchResponse> clientCall =
-                    reservation.channel().newCall(method, CallOptions.DEFAULT.withExecutor(executor));
+            ClientCall<Message, WatchResponse> clientCall = reservation
+                    .channel()
+                    .newCall(method, Progress.observe(CallOptions.DEFAULT.withExecutor(executor), onBytes));
             call = clientCall;
             clientCall.start(this, headers);
             clientCall.request(ReadAhead.INITIAL);
@@ -100,6 +112,13 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
     public void check(boolean unhealthy) {
         if (unhealthy) {
             onUnhealthyNode.accept(this);
+        }
+    }
+
+    @Override
+    public synchronized void connectionReplaced(Channel connection) {
+        if (reservation != null && reservation.channel() == connection) {
+            interrupt(WatchErrors.connectionSilent(node()));
         }
     }
 
@@ -208,7 +227,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
 
     @Override
     public void onMessage(WatchResponse message) {
-        permit.dataReceived();
+
         add(new Arrival(message, null));
     }
 

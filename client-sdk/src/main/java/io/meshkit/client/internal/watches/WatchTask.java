@@ -67,6 +67,10 @@ final class WatchTask implements Watch {
         watches.executor().execute(this::run);
     }
 
+    long bytesReceived() {
+        return source.bytesReceived();
+    }
+
     void wake() {
         if (wakeups.getAndIncrement() == 0) {
             watches.executor().execute(this::run);

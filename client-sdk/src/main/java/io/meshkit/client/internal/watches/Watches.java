@@ -85,6 +85,11 @@ public final class Watches {
         }
     }
 
+    /** Returns the bytes that have arrived for a watch, including those of an incomplete message. */
+    public static long bytesReceived(Watch watch) {
+        return watch instanceof WatchTask task ? task.bytesReceived() : 0;
+    }
+
     /** Ends the backoff of a watch that was refused. */
     public static void retryNow(Watch watch) {
         if (watch instanceof WatchTask task) {

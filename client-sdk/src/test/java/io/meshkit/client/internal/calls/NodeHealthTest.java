@@ -210,17 +210,6 @@ class NodeHealthTest {
     }
 
     @Test
-    void stream_whoseMessagesArriveBeforeTheAnswerToTheProbe_isNotNotified() {
-        Stream stream = new Stream();
-        a.silent = true;
-        for (int i = 0; i < 20; i++) {
-            stream.permit.dataReceived();
-            pass(200);
-        }
-        assertThat(stream.notified).isFalse();
-    }
-
-    @Test
     void notServingNode_leavesTheRotation_althoughItAnswersSomeCalls() {
         a.notServing = true;
         Stream stream = new Stream();

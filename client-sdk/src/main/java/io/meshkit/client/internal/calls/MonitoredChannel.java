@@ -1,0 +1,115 @@
+package io.meshkit.client.internal.calls;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.omnirelay.transport.internal.Progress;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+
+/**
+ * One connection to a node, over TCP or QUIC, which is judged by its progress: it is alive while any bytes arrive, and
+ * dead if nothing arrives although a health probe is waiting. Thread-safe, but only one thread may count the silence.
+ */
+final class MonitoredChannel extends Channel {
+    /** The limit doubles with each new connection that stays silent, so that a slow handshake can finish. */
+    private static final int DOUBLINGS_MAX = 3;
+
+    /** A new JVM needs seconds for its first connection. */
+    private static final int FIRST_DOUBLINGS = 2;
+
+    private final ManagedChannel channel;
+    private final LongConsumer onBytes;
+    private final AtomicInteger openCalls = new AtomicInteger();
+    private final Set<ClientCall<?, ?>> probes = ConcurrentHashMap.newKeySet();
+    private volatile boolean received;
+    private long silentNanos;
+    private int doublings = FIRST_DOUBLINGS;
+
+    MonitoredChannel(ManagedChannel channel, LongConsumer onBytes) {
+        this.channel = channel;
+        this.onBytes = onBytes.andThen(bytes -> received = true);
+    }
+
+    ManagedChannel managed() {
+        return channel;
+    }
+
+    @Override
+    public String authority() {
+        return channel.authority();
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+        return new CountedCall<>(
+                channel.newCall(method, Progress.observe(options, onBytes)), method.equals(HealthProbe.CHECK));
+    }
+
+    boolean needsProbe() {
+        return openCalls.get() > 0 && probes.isEmpty();
+    }
+
+    /** Counts a period in which this process has run, and returns true if the connection has been silent for too long. */
+    boolean countSilence(long periodNanos, long limitNanos) {
+        if (received) {
+            received = false;
+            silentNanos = 0;
+            doublings = 0;
+        } else if (!probes.isEmpty()) {
+            silentNanos += periodNanos;
+        }
+        return silentNanos >= limitNanos << doublings;
+    }
+
+    /** Makes new calls use a new connection. Calls that cannot be repeated keep their chance on the old one. */
+    void replace() {
+        silentNanos = 0;
+        doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+        channel.enterIdle();
+        probes.forEach(probe -> probe.cancel("the connection is silent", null));
+    }
+
+    private final class CountedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
+        private final boolean isProbe;
+        private volatile boolean closed;
+
+        CountedCall(ClientCall<Q, R> call, boolean isProbe) {
+            super(call);
+            this.isProbe = isProbe;
+        }
+
+        @Override
+        public void start(Listener<R> listener, Metadata headers) {
+            openCalls.incrementAndGet();
+            super.start(
+                    new SimpleForwardingClientCallListener<>(listener) {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            closed = true;
+                            probes.remove(CountedCall.this);
+                            openCalls.decrementAndGet();
+                            super.onClose(status, trailers);
+                        }
+                    },
+                    headers);
+        }
+
+        @Override
+        public void halfClose() {
+            super.halfClose();
+            // Only now may another thread cancel the probe.
+            if (isProbe && probes.add(this) && closed) {
+                probes.remove(this);
+            }
+        }
+    }
+}
