@@ -107,7 +107,7 @@ public final class FollowerLink {
             // Tell Ratis that a heartbeat was sent, so that it schedules the next one.
             appender.getFollower().updateLastRpcSendTime(IS_HEARTBEAT);
             link.sendHeartbeat();
-        } else if (TimeUnit.NANOSECONDS.toMillis(appendWaitNanos.getAsLong()) >= responseTimeoutMs) {
+        } else if (TimeUnit.NANOSECONDS.toMillis(link.silentNanos()) >= responseTimeoutMs) {
             link.close();
         }
         return appendWaitNanos.isEmpty();

@@ -89,6 +89,10 @@ final class LeaderEnd extends LinkEnd {
         return pendingAppends.longestWaitNanos();
     }
 
+    long silentNanos() {
+        return pendingAppends.silentNanos();
+    }
+
     long lastSentIndex() {
         return requestBuilder.lastSentIndex();
     }

@@ -18,12 +18,16 @@ final class PendingAppends {
     private static final int COUNT_MAX = 128;
     private static final long BYTES_MAX = 4L * LinkFeed.BATCH_BYTES;
 
+    /** A sender hears nothing until a whole append has arrived, so it must assume a speed, which is 1 Mbit/s. */
+    private static final long SENDING_NANOS_PER_BYTE = 8_000;
+
     private record Append(long sentNanos, int bytes, Timekeeper.Context timer) {}
 
     private final SequencedMap<Long, Append> byCallId = new LinkedHashMap<>();
     private long bytes;
     private volatile @Nullable Append oldest;
     private volatile boolean full;
+    private volatile long lastReplyNanos = System.nanoTime();
 
     void add(AppendEntriesRequestProto request, Timekeeper.Context timer) {
         Append append = new Append(System.nanoTime(), request.getSerializedSize(), timer);
@@ -38,6 +42,7 @@ final class PendingAppends {
             throw new IOException("the follower has replied to an append that is not in flight");
         }
         append.timer().stop();
+        lastReplyNanos = System.nanoTime();
         bytes -= append.bytes();
         publish();
     }
@@ -54,6 +59,17 @@ final class PendingAppends {
     OptionalLong longestWaitNanos() {
         Append append = oldest;
         return append == null ? OptionalLong.empty() : OptionalLong.of(System.nanoTime() - append.sentNanos());
+    }
+
+    /** Returns for how long the next reply has been overdue. The time in which its append may be on its way does not count. */
+    long silentNanos() {
+        Append append = oldest;
+        if (append == null) {
+            return 0;
+        }
+        long nowNanos = System.nanoTime();
+        return Math.min(nowNanos - append.sentNanos(), nowNanos - lastReplyNanos)
+                - append.bytes() * SENDING_NANOS_PER_BYTE;
     }
 
     private void publish() {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkAwareAppender extends GrpcLogAppender {
     private final FollowerLink link;
+    private final AppendWindow window = new AppendWindow(System::nanoTime);
     private final LogReadFailures readFailures;
     private final long term;
     private final NodeId member;
@@ -107,7 +108,11 @@ final class LinkAwareAppender extends GrpcLogAppender {
 
     @Override
     public boolean hasAppendEntries() {
-        return !link.blocksGrpc() && super.hasAppendEntries();
+        return !isBlocked() && super.hasAppendEntries();
+    }
+
+    private boolean isBlocked() {
+        return link.blocksGrpc() || window.isFull(getFollower().getMatchIndex(), hasPendingDataRequests());
     }
 
     @Override
@@ -148,12 +153,14 @@ final class LinkAwareAppender extends GrpcLogAppender {
                 resetHeartbeatTrigger();
                 return null;
             }
-            request = super.newAppendEntriesRequest(callId, heartbeat || link.blocksGrpc());
+            request = super.newAppendEntriesRequest(callId, heartbeat || isBlocked());
         }
-        return request == null
-                ? null
-                : AcknowledgedIndex.writeTo(request.toBuilder(), acknowledged().index())
-                        .build();
+        if (request == null) {
+            return null;
+        }
+        AppendEntriesRequestProto.Builder limited = request.toBuilder();
+        window.send(limited);
+        return AcknowledgedIndex.writeTo(limited, acknowledged().index()).build();
     }
 
     /**
