@@ -27,7 +27,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # On shutdown, a node transfers leadership and lets calls finish. It exits by itself after 25 s.
+      # On shutdown, a node transfers leadership and lets calls finish. It exits by itself 25 s after the preStop hook.
       terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
@@ -128,6 +128,10 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
+          # The pod's address is removed from the Service while it stops, so it keeps serving until the proxies know.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext: *locked
           volumeMounts:

@@ -94,6 +94,7 @@ class QuorumIT {
         growth();
         RunningMetrics.assertKept(data, List.of(basePort, basePort + 10, basePort + 20));
         cli.ok("quorum", "hash");
+        behindALoadBalancer();
         assertThat(cli.run("mesh", "peers", "resume", PEER).exitCode()).isEqualTo(6);
 
         assertThat(process("node-1").destroyForcibly()).isTrue();
@@ -307,6 +308,22 @@ class QuorumIT {
             assertThat(stranger.isAlive()).isTrue();
         } finally {
             stranger.destroyForcibly();
+        }
+    }
+
+    /** To the client, another name for a member's address is a load balancer. */
+    private void behindALoadBalancer() throws IOException {
+        String endpoints = "endpoints:\n  - {node: balancer, host: localhost, httpsPort: %d, grpcPort: %d}\n"
+                .formatted(basePort, basePort + 1);
+        String context = Files.writeString(
+                        data.resolve("balancer.yaml"),
+                        Files.readString(data.resolve("client.yaml"))
+                                .replaceFirst("(?m)^endpoints:\n(^[ -].*\n)+", endpoints))
+                .toString();
+        for (String command : List.of("status", "hash")) {
+            assertThat(cli.ok("quorum", command, "--context", context))
+                    .contains("node-1", "node-2", "node-3")
+                    .doesNotContain("balancer");
         }
     }
 }

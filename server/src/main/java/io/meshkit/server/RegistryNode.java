@@ -159,7 +159,8 @@ final class RegistryNode implements AutoCloseable {
             }
             // If this member lost its data, blocks until the quorum has removed it, and resets it so that it can
             // rejoin.
-            MemberRejoin.checkData(replicaConfig, memberLinks.directory(), memberLinks.calls(), damagedMember);
+            MemberRejoin.checkData(
+                    replicaConfig, memberLinks.directory(), memberLinks.calls(), damagedMember, startSequence::waiting);
             damagedMember.register(node.metrics());
             // Refuses to start a node that was removed, or a joining node whose id has been used before.
             MemberWatch.checkStart(config, memberLinks.directory(), memberLinks.calls());

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.server.process.NotifyListener;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.ServerProcess;
+import io.meshkit.server.process.TestQuorum;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +52,34 @@ class ServiceManagerIT {
             }
             assertThat(last).startsWith("STOPPING=1");
             assertThat(disk).isDirectoryContaining("glob:**/db");
+        }
+    }
+
+    @Test
+    void memberThatWaitsForItsData_doesNotHoldUpTheBoot() throws Throwable {
+        Path socket = directory.resolve("notify");
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 2, Map.of());
+                NotifyListener manager = new NotifyListener(socket, LIMIT_SECONDS)) {
+            quorum.stop("node-2");
+
+            quorum.startProcess(
+                    Map.of(
+                            "OMNIRELAY_NODE_DATA_DIR",
+                            directory.resolve("empty").toString(),
+                            "NOTIFY_SOCKET",
+                            socket.toString(),
+                            "WATCHDOG_USEC",
+                            "2000000"),
+                    "node-2");
+
+            String first = manager.next();
+            while (first.startsWith("STATUS=starting: ")) {
+                first = manager.next();
+            }
+            assertThat(List.of(first, manager.next()))
+                    .allSatisfy(state -> assertThat(state)
+                            .startsWith("READY=1\nSTATUS=waiting to rejoin")
+                            .endsWith("WATCHDOG=1"));
         }
     }
 }

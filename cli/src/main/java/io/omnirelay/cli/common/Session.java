@@ -114,8 +114,30 @@ public final class Session implements AutoCloseable {
      * current members. If it merely lists a subset, which may be intended, this prints a note and returns this session.
      */
     public Session withCurrentMembers() {
-        List<Endpoint> configuredEndpoints = context.endpoints();
+        return withCurrentMembers(CurrentMembers.fetch(client));
+    }
+
+    /** Like {@link #withCurrentMembers}, but also bypasses a load balancer, which leads to only one member. */
+    public Session withMembersThemselves() {
         List<Endpoint> members = CurrentMembers.fetch(client);
+        List<Endpoint> endpoints = context.endpoints();
+        // Endpoints with the members' names are their addresses as seen from here, such as forwarded ports.
+        boolean namesNoMember = !members.isEmpty()
+                && CurrentMembers.missingNodeIds(endpoints, members).size() == members.size();
+        if (!namesNoMember
+                || CurrentMembers.areDirect(endpoints, members)
+                || endpoints.stream().anyMatch(endpoint -> endpoint.node().equals(settings.node()))) {
+            return withCurrentMembers(members);
+        }
+        streams.err()
+                .println(
+                        "note: client.yaml names no member, as with a load balancer, so each member is called at its own address");
+        close();
+        return new Session(global, streams, settings, contextAt(members), followsPrimary);
+    }
+
+    private Session withCurrentMembers(List<Endpoint> members) {
+        List<Endpoint> configuredEndpoints = context.endpoints();
         List<String> missingNodes = CurrentMembers.missingNodeIds(configuredEndpoints, members);
         // Stale: an endpoint names a former member. Direct: the endpoints are members' own addresses, not a proxy's.
         boolean stale = CurrentMembers.areStale(configuredEndpoints, members);

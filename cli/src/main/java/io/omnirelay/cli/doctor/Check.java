@@ -39,6 +39,7 @@ public enum Check {
     OPEN_FILES("Each connection and each database file uses a file descriptor."),
     PORTS("A node cannot start while another program is using its ports."),
     UDP("Without UDP there is no HTTP/3; each client falls back to HTTP/2 after a delay."),
+    SOCKET_BUFFERS("HTTP/3 loses packets in bursts if its socket buffers are small, which slows down large responses."),
     SETTINGS("A node starts only with a valid configuration, and some values are dangerous.");
 
     private final String rationale;

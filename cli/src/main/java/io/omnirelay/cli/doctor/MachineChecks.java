@@ -2,13 +2,16 @@ package io.omnirelay.cli.doctor;
 
 import java.util.Map;
 
-/** Evaluates a machine's memory, swap, open-file limit and clock synchronization for {@code omnirelay doctor}. */
+/** Evaluates a machine's memory, swap, open-file limit, socket buffers and clock synchronization for {@code omnirelay doctor}. */
 public final class MachineChecks {
     private static final String MACHINE = "this machine";
     private static final long AVAILABLE_BYTES_MIN = 256L << 20;
     private static final long SWAPPED_BYTES_MAX = 64L << 20;
     /** The memory that a node needs in addition to its heap and its RocksDB block cache. */
     private static final long JVM_OVERHEAD_BYTES = 300L << 20;
+
+    /** What HTTP/3 asks for. Linux grants less without an error. */
+    private static final long SOCKET_BUFFER_BYTES = 2L << 20;
 
     private MachineChecks() {}
 
@@ -62,6 +65,21 @@ public final class MachineChecks {
                                 observation + ", and up to " + peakDemand + " needed",
                                 "Lower limits.connections-max, or raise the limit in the node's systemd unit")
                         .withCommand("LimitNOFILE=65536");
+    }
+
+    /** Checks the kernel's limits on the receive and the send buffer of a socket. */
+    public static Finding checkSocketBuffers(long receiveBytesMax, long sendBytesMax) {
+        long bytes = Math.min(receiveBytesMax, sendBytesMax);
+        String observation = "the kernel limits socket buffers to " + Quantity.formatBytes(bytes);
+        return bytes >= SOCKET_BUFFER_BYTES
+                ? Check.SOCKET_BUFFERS.ok(MACHINE, observation)
+                : Check.SOCKET_BUFFERS
+                        .warning(
+                                MACHINE,
+                                observation + ", and HTTP/3 asks for " + Quantity.formatBytes(SOCKET_BUFFER_BYTES),
+                                "Raise the limits, also in /etc/sysctl.d, and restart the nodes")
+                        .withCommand("sysctl net.core.rmem_max=" + Math.max(receiveBytesMax, SOCKET_BUFFER_BYTES)
+                                + " net.core.wmem_max=" + Math.max(sendBytesMax, SOCKET_BUFFER_BYTES));
     }
 
     /**

@@ -24,7 +24,7 @@ public final class MachineProbe {
     private MachineProbe() {}
 
     /**
-     * Checks memory and clock synchronization.
+     * Checks memory, clock synchronization and socket buffers.
      *
      * @param peakDemandBytes the peak memory that the registry nodes on this machine may use together
      */
@@ -37,7 +37,22 @@ public final class MachineProbe {
                         ? Check.MEMORY.unknown("this machine", "failed to read the memory size from /proc/meminfo")
                         : MachineChecks.checkMemory(total, available, peakDemandBytes),
                 MachineChecks.checkClockSync(
-                        SystemCommand.output("timedatectl", "show", "-p", "NTPSynchronized", "--value")));
+                        SystemCommand.output("timedatectl", "show", "-p", "NTPSynchronized", "--value")),
+                probeSocketBuffers());
+    }
+
+    private static Finding probeSocketBuffers() {
+        try {
+            return MachineChecks.checkSocketBuffers(
+                    readNumber("/proc/sys/net/core/rmem_max"), readNumber("/proc/sys/net/core/wmem_max"));
+        } catch (IOException | NumberFormatException e) {
+            return Check.SOCKET_BUFFERS.unknown("this machine", "failed to read the limits from /proc/sys/net/core");
+        }
+    }
+
+    /** Reads the file in one call, because Linux ends a number in /proc/sys after the first. */
+    private static long readNumber(String file) throws IOException {
+        return Long.parseLong(String.join("", Files.readAllLines(Path.of(file))).strip());
     }
 
     /** Checks the swap usage and the open-file limit of a node's process. */

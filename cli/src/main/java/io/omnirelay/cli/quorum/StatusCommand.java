@@ -54,10 +54,16 @@ final class StatusCommand implements Callable<Integer> {
             ContextResolver resolver = quorum.resolveContext();
             Path clientYaml = resolver.clientYaml().toAbsolutePath().normalize();
             Layout layout = Layout.of(resolver.directory());
-            QuorumView view = pollMembers(layout, poll);
+            QuorumView polled = pollMembers(layout, poll);
+            boolean isBalanced = BalancedView.isBalanced(polled);
+            QuorumView view = isBalanced ? BalancedView.of(polled, session.client()) : polled;
             boolean ready = view.isServing();
-            StatusView.print(restrictToNode(quorum.global().node(), view), ready, format, quorum.streams());
-            if (format == Format.TABLE && quorum.global().node() == null) {
+            StatusView.print(
+                    restrictToNode(quorum.global().node(), namesEndpoint(polled, view) ? polled : view),
+                    ready,
+                    format,
+                    quorum.streams());
+            if (format == Format.TABLE && quorum.global().node() == null && !isBalanced) {
                 StatusView.printEndpointDifferences(
                         view,
                         session.client().endpoints(),
@@ -66,6 +72,12 @@ final class StatusCommand implements Callable<Integer> {
             }
             return ready ? 0 : ErrorCode.NO_QUORUM.exitCode();
         }
+    }
+
+    /** Returns true if {@code --node} names a load balancer. */
+    private boolean namesEndpoint(QuorumView polled, QuorumView members) {
+        String node = quorum.global().node();
+        return node != null && members.find(node).isEmpty() && polled.find(node).isPresent();
     }
 
     private QuorumView pollMembers(Layout layout, MemberPoll poll) {

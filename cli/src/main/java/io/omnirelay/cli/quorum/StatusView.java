@@ -87,6 +87,9 @@ final class StatusView {
                         .println(nodeStatus.node() + ": "
                                 + Visible.escapeParagraph(nodeStatus.error().getMessage()));
                 hints.add(nodeStatus.error().getHint());
+            } else if (nodeStatus.isOnlySeenByLeader()) {
+                hints.add(
+                        "A member that is only 'up' responds to the leader, but its own address cannot be reached from here.");
             }
         }
         view.findings().stream()
@@ -131,12 +134,15 @@ final class StatusView {
         if (nodeStatus.status() != null) {
             return JsonWriter.merged(Mapping.of("up", true), nodeStatus.status());
         }
-        return Mapping.of("up", false)
+        return Mapping.of("up", nodeStatus.isOnlySeenByLeader())
                 .with("node", nodeStatus.node())
                 .with("error", nodeStatus.error() == null ? JsonWriter.raw("null") : nodeStatus.error());
     }
 
     private static String state(NodeStatus nodeStatus) {
+        if (nodeStatus.isOnlySeenByLeader()) {
+            return "up";
+        }
         if (nodeStatus.status() == null) {
             // "Silent" means that the process is running but did not respond.
             return nodeStatus.running() ? "silent" : "down";

@@ -137,4 +137,12 @@ class MachineTest {
                         "raft.election-timeout-min-ms",
                         "bootstrap.issuer.issued-only");
     }
+
+    @Test
+    void socketBuffers_thatTheKernelCaps_areReported_withoutLoweringTheOtherLimit() {
+        assertThat(MachineChecks.checkSocketBuffers(4 << 20, 4 << 20).isWarning())
+                .isFalse();
+        assertThat(MachineChecks.checkSocketBuffers(4 << 20, 212_992).command())
+                .isEqualTo("sysctl net.core.rmem_max=4194304 net.core.wmem_max=2097152");
+    }
 }

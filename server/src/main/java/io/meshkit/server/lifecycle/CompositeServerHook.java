@@ -40,6 +40,11 @@ public final class CompositeServerHook implements ServerHook {
     }
 
     @Override
+    public void waiting(String reason) {
+        notifyHooks(hook -> hook.waiting(reason));
+    }
+
+    @Override
     public void started() {
         notifyHooks(ServerHook::started);
     }

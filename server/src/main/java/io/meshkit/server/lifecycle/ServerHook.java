@@ -10,6 +10,9 @@ public interface ServerHook {
     /** Called when a start-up step, such as {@code client ports}, begins. The steps repeat after a self-restart. */
     default void starting(String step) {}
 
+    /** Called about every second while the start waits for other members, which can take any time. */
+    default void waiting(String reason) {}
+
     /** Called when every port is open. The node may still be waiting for a majority. */
     default void started() {}
 

@@ -80,6 +80,11 @@ public final class StartSequence {
         });
     }
 
+    /** Reports that the current step is waiting for other members. */
+    public void waiting(String reason) {
+        hook.waiting(reason);
+    }
+
     /** Describes the step that failed, if any, and its duration. */
     public Optional<String> failure() {
         return failure;

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,10 +74,15 @@ public final class MemberRejoin implements AutoCloseable {
      * Called before the replica starts. If data was lost, blocks until the leader has removed this member, and then
      * resets the local state.
      *
+     * @param onWaiting receives the reason after each attempt that has failed
      * @throws StartupException if the member cannot rejoin; nothing was changed
      */
     public static void checkData(
-            ReplicaConfig config, MemberDirectory memberDirectory, MemberCalls calls, Preconditions preconditions)
+            ReplicaConfig config,
+            MemberDirectory memberDirectory,
+            MemberCalls calls,
+            Preconditions preconditions,
+            Consumer<String> onWaiting)
             throws StartupException {
         MemberRejoin rejoin = new MemberRejoin(memberDirectory, calls, config);
         try {
@@ -92,7 +98,8 @@ public final class MemberRejoin implements AutoCloseable {
                                 + " soon as a majority of them is serving",
                         config.self(),
                         dataLossReason.get());
-                long removalIndex = rejoin.awaitRemoval(preconditions, new DamagedCopies(config.directory()));
+                long removalIndex =
+                        rejoin.awaitRemoval(preconditions, new DamagedCopies(config.directory()), onWaiting);
                 LostData.reset(config, removalIndex);
             }
         } catch (IOException e) {
@@ -142,7 +149,8 @@ public final class MemberRejoin implements AutoCloseable {
         }
     }
 
-    private long awaitRemoval(Preconditions preconditions, DamagedCopies copies) throws StartupException, IOException {
+    private long awaitRemoval(Preconditions preconditions, DamagedCopies copies, Consumer<String> onWaiting)
+            throws StartupException, IOException {
         do {
             Optional<String> obstacle = preconditions.findObstacle();
             String reason;
@@ -157,10 +165,12 @@ public final class MemberRejoin implements AutoCloseable {
                 requireAllowed(e);
                 reason = String.valueOf(e.getMessage());
             }
-            logWaiting(announceNoData().stream()
+            reason = announceNoData().stream()
                     .flatMap(reply -> reply.lostMajority().stream())
                     .findFirst()
-                    .orElse(reason));
+                    .orElse(reason);
+            logWaiting(reason);
+            onWaiting.accept(reason);
         } while (pause());
         throw MemberErrors.rejoinInterrupted();
     }

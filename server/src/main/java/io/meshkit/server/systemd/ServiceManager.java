@@ -40,6 +40,13 @@ public final class ServiceManager implements ServerHook {
         send("STATUS=starting: " + step);
     }
 
+    /** Reports the service as started, because the machine's boot would otherwise wait for the other members too. */
+    @Override
+    public void waiting(String reason) {
+        send("READY=1\nSTATUS=waiting to rejoin: " + reason.replace('\n', ' ')
+                + (watchdogEnabled ? "\nWATCHDOG=1" : ""));
+    }
+
     @Override
     public void started() {
         send("READY=1\nSTATUS=serving clients");

@@ -85,6 +85,15 @@ public record QuorumView(List<NodeStatus> nodes, Set<String> removed) {
             return new NodeStatus(node, isConfigured, running, null, extendedError, null, hint);
         }
 
+        /** Returns a copy for a member that cannot be reached from here, but that responds to the leader. */
+        public NodeStatus asSeenByLeader() {
+            return new NodeStatus(node, isConfigured, true, null, null, null, null);
+        }
+
+        public boolean isOnlySeenByLeader() {
+            return running && status == null && error == null;
+        }
+
         public boolean isForbidden() {
             return error != null && ErrorCode.ofName(error.getCode()) == ErrorCode.FORBIDDEN;
         }
