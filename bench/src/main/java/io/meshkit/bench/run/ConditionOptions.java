@@ -27,9 +27,12 @@ final class ConditionOptions {
     @Option(names = "--loss", paramLabel = "PERCENT", description = Conditions.LOSS_HELP)
     String loss = "0";
 
+    @Option(names = "--bandwidth", paramLabel = "RATE", description = Conditions.BANDWIDTH_HELP)
+    String bandwidth = "0";
+
     Conditions parse(OptionValues options) {
         try {
-            return Conditions.parse(rtt, sync, loss);
+            return Conditions.parse(rtt, sync, loss, bandwidth);
         } catch (IllegalArgumentException e) {
             throw options.usageError(String.valueOf(e.getMessage()));
         }

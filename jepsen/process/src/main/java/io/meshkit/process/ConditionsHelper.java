@@ -35,6 +35,7 @@ final class ConditionsHelper implements AutoCloseable {
                 conditions.affectsNetwork() ? Conditions.DEVICE : "",
                 Long.toString(conditions.roundTrip().toNanos() / 2),
                 Double.toString(conditions.lossPercent()),
+                Double.toString(conditions.megabits()),
                 Long.toString(conditions.sync().toNanos()));
     }
 

@@ -1,11 +1,12 @@
 /*
  * Runs a command, and delays its packets and its syncs. conditions.sh starts this program and routes the packets to it.
  *
- * Usage: conditions DEVICE ONE_WAY_NANOS LOSS_PERCENT SYNC_NANOS COMMAND...
+ * Usage: conditions DEVICE ONE_WAY_NANOS LOSS_PERCENT MEGABITS SYNC_NANOS COMMAND...
  *
- * Each packet that is read from the TUN device is dropped, or written back after the delay. A seccomp filter, which all
- * descendants inherit, suspends each fsync and fdatasync until this program lets it continue. This is C, because the
- * pauses of a JVM would show up as latency.
+ * Each packet that is read from the TUN device is dropped, or written back after the delay. If MEGABITS is not 0, it first
+ * waits for its turn on the link to or from its listening port. A seccomp filter, which all descendants inherit, suspends
+ * each fsync and fdatasync until this program lets it continue. This is C, because the pauses of a JVM would show up as
+ * latency.
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -15,6 +16,8 @@
 #include <linux/filter.h>
 #include <linux/if_tun.h>
 #include <linux/seccomp.h>
+#include <netinet/in.h>
+#include <netinet/ip.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -33,6 +36,8 @@
 #define NANOS_PER_SECOND 1000000000
 #define PACKET_BYTES_MAX 2048
 #define QUEUED_MAX 500000
+#define LINKS_MAX 256
+#define LINK_BUFFER_NANOS 100000000 /* A packet that would wait longer for its link is dropped, as in a router. */
 #define READS_PER_TURN 32 /* A burst of new packets must not hold up those that are due. */
 
 struct item {
@@ -42,7 +47,7 @@ struct item {
     char data[];
 };
 
-/* All items of a queue have the same delay, so they become due in order. The descriptor is -1 if the queue is unused. */
+/* The items of a queue become due in order. The descriptor is -1 if the queue is unused. */
 struct queue {
     int fd;
     int64_t delay_nanos;
@@ -51,16 +56,30 @@ struct queue {
     int length;
 };
 
+/* One direction of the traffic of a listening port. Without a limit on the bandwidth, all packets take the first link. */
+struct link {
+    uint64_t key;
+    int64_t free_nanos;
+    struct queue packets;
+};
+
+struct network {
+    int fd;
+    double loss_percent, megabits;
+    int link_count;
+    struct link links[LINKS_MAX];
+};
+
 static int64_t now_nanos(void) {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
     return (int64_t) now.tv_sec * NANOS_PER_SECOND + now.tv_nsec;
 }
 
-static void enqueue(struct queue *queue, const void *data, size_t size) {
+static void enqueue(struct queue *queue, int64_t from_nanos, const void *data, size_t size) {
     struct item *item = queue->length < QUEUED_MAX ? malloc(sizeof *item + size) : NULL;
     if (item == NULL) errx(FAILED, "cannot hold more than %d packets; lower the load or --rtt", queue->length);
-    *item = (struct item){.due_nanos = now_nanos() + queue->delay_nanos, .size = size};
+    *item = (struct item){.due_nanos = from_nanos + queue->delay_nanos, .size = size};
     memcpy(item->data, data, size);
     if (queue->length++ == 0) queue->first = item;
     else queue->last->next = item;
@@ -87,13 +106,44 @@ static int open_device(const char *name) {
     return fd;
 }
 
-static void receive_packets(struct queue *packets, double loss_percent) {
-    char packet[PACKET_BYTES_MAX];
+/* The lower of the two ports is taken for the listening one. */
+static uint64_t link_key(const char *packet) {
+    struct iphdr header;
+    uint16_t ports[2];
+    memcpy(&header, packet, sizeof header);
+    memcpy(ports, packet + 4 * header.ihl, sizeof ports);
+    uint64_t from_server = ntohs(ports[0]) < ntohs(ports[1]);
+    return (uint64_t) (from_server ? header.saddr : header.daddr) << 32 | ports[!from_server] << 1 | from_server;
+}
+
+/* When the table is full, a link that is idle serves the new key. If there is none, the last one is shared. */
+static struct link *find_link(struct network *network, uint64_t key) {
+    struct link *spare = &network->links[LINKS_MAX - 1];
+    for (int i = 0; i < network->link_count; i++) {
+        if (network->links[i].key == key) return &network->links[i];
+        if (network->links[i].packets.length == 0) spare = &network->links[i];
+    }
+    if (network->link_count < LINKS_MAX) spare = &network->links[network->link_count++];
+    spare->key = key;
+    return spare;
+}
+
+static void send_packet(struct network *network, const char *packet, size_t size) {
+    struct link *link = find_link(network, network->megabits > 0 ? link_key(packet) : 0);
+    int64_t now = now_nanos();
+    if (link->free_nanos < now) link->free_nanos = now;
+    if (link->free_nanos - now > LINK_BUFFER_NANOS) return;
+    if (network->megabits > 0) link->free_nanos += size * 8000 / network->megabits;
+    enqueue(&link->packets, link->free_nanos, packet, size);
+}
+
+static void receive_packets(struct network *network) {
+    char packet[PACKET_BYTES_MAX] = {0};
     for (int i = 0; i < READS_PER_TURN; i++) {
-        ssize_t size = read(packets->fd, packet, sizeof packet);
+        ssize_t size = read(network->fd, packet, sizeof packet);
         if (size < 0 && errno == EAGAIN) return;
         if (size < 0) err(FAILED, "cannot read a packet");
-        if (drand48() * 100 >= loss_percent) enqueue(packets, packet, size);
+        if (drand48() * 100 >= network->loss_percent) send_packet(network, packet, size);
     }
 }
 
@@ -122,7 +172,7 @@ static int intercept_syncs(void) {
 /* Here and in resume_sync, ENOENT means that the caller was killed or interrupted meanwhile. */
 static void receive_sync(struct queue *syncs) {
     struct seccomp_notif call = {0};
-    if (ioctl(syncs->fd, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) enqueue(syncs, &call.id, sizeof call.id);
+    if (ioctl(syncs->fd, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) enqueue(syncs, now_nanos(), &call.id, sizeof call.id);
     else if (errno != ENOENT && errno != EINTR) err(FAILED, "cannot receive a sync");
 }
 
@@ -140,31 +190,34 @@ static void raise_priority(void) {
     warnx("real-time scheduling is not permitted, so the delays may vary under load");
 }
 
-static void serve_until_exit(pid_t command, struct queue *packets, double loss_percent, struct queue *syncs) {
+static void serve_until_exit(pid_t command, struct network *network, struct queue *syncs) {
     enum { PACKETS, SYNCS, EXIT, SOURCES };
     struct pollfd sources[SOURCES] = {
-        [PACKETS] = {.fd = packets->fd, .events = POLLIN},
+        [PACKETS] = {.fd = network->fd, .events = POLLIN},
         [SYNCS] = {.fd = syncs->fd, .events = POLLIN},
         [EXIT] = {.fd = syscall(SYS_pidfd_open, command, 0), .events = POLLIN},
     };
     if (sources[EXIT].fd < 0) err(FAILED, "cannot watch the command");
     while (!sources[EXIT].revents) {
-        int64_t wake_nanos = release_due(syncs, release_due(packets, now_nanos() + NANOS_PER_SECOND));
+        int64_t wake_nanos = release_due(syncs, now_nanos() + NANOS_PER_SECOND);
+        for (int i = 0; i < network->link_count; i++) wake_nanos = release_due(&network->links[i].packets, wake_nanos);
         int64_t wait_nanos = wake_nanos - now_nanos();
         if (wait_nanos < 0) wait_nanos = 0;
         struct timespec timeout = {wait_nanos / NANOS_PER_SECOND, wait_nanos % NANOS_PER_SECOND};
         if (ppoll(sources, SOURCES, &timeout, NULL) < 0) err(FAILED, "cannot wait for packets and syncs");
-        if (sources[PACKETS].revents) receive_packets(packets, loss_percent);
+        if (sources[PACKETS].revents) receive_packets(network);
         if (sources[SYNCS].revents & POLLIN) receive_sync(syncs);
     }
 }
 
 int main(int argc, char **argv) {
-    enum { DEVICE = 1, ONE_WAY_NANOS, LOSS_PERCENT, SYNC_NANOS, COMMAND };
-    if (argc <= COMMAND) errx(FAILED, "expected DEVICE ONE_WAY_NANOS LOSS_PERCENT SYNC_NANOS COMMAND...");
+    enum { DEVICE = 1, ONE_WAY_NANOS, LOSS_PERCENT, MEGABITS, SYNC_NANOS, COMMAND };
+    if (argc <= COMMAND) errx(FAILED, "expected DEVICE ONE_WAY_NANOS LOSS_PERCENT MEGABITS SYNC_NANOS COMMAND...");
     struct queue packets = {.fd = -1, .delay_nanos = atoll(argv[ONE_WAY_NANOS]), .release = deliver_packet};
     struct queue syncs = {.fd = -1, .delay_nanos = atoll(argv[SYNC_NANOS]), .release = resume_sync};
     if (argv[DEVICE][0] != '\0') packets.fd = open_device(argv[DEVICE]);
+    struct network network = {.fd = packets.fd, .loss_percent = atof(argv[LOSS_PERCENT]), .megabits = atof(argv[MEGABITS])};
+    for (int i = 0; i < LINKS_MAX; i++) network.links[i].packets = packets;
     if (syncs.delay_nanos > 0) syncs.fd = intercept_syncs();
     srand48(now_nanos());
 
@@ -178,7 +231,7 @@ int main(int argc, char **argv) {
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
     raise_priority();
-    serve_until_exit(command, &packets, atof(argv[LOSS_PERCENT]), &syncs);
+    serve_until_exit(command, &network, &syncs);
 
     int status;
     if (waitpid(command, &status, 0) < 0) err(FAILED, "cannot wait for the command");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 @Timeout(120)
 class ConditionsIT {
-    private static final Conditions SLOW = Conditions.parse("100ms", "100ms", "0");
+    private static final Conditions SLOW = Conditions.parse("100ms", "100ms", "0", "0");
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @TempDir
@@ -47,13 +47,19 @@ class ConditionsIT {
 
     @Test
     void run_dropsSinglePackets() throws Exception {
-        assertThat(run(Conditions.parse("0", "0", "20%"), java(CheckLoss.class)))
+        assertThat(run(Conditions.parse("0", "0", "20%", "0"), java(CheckLoss.class)))
+                .isZero();
+    }
+
+    @Test
+    void run_limitsTheBandwidth() throws Exception {
+        assertThat(run(Conditions.parse("0", "0", "0", "1Mbit"), java(CheckBandwidth.class)))
                 .isZero();
     }
 
     @Test
     void run_returnsTheExitCodeOfTheCommand() throws Exception {
-        assertThat(run(Conditions.parse("0", "1ms", "0"), List.of("sh", "-c", "exit 3")))
+        assertThat(run(Conditions.parse("0", "1ms", "0", "0"), List.of("sh", "-c", "exit 3")))
                 .isEqualTo(3);
     }
 
@@ -100,6 +106,24 @@ class ConditionsIT {
             long startNanos = System.nanoTime();
             action.run();
             assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(atLeast);
+        }
+    }
+
+    static final class CheckBandwidth {
+        public static void main(String[] args) throws IOException {
+            try (DatagramSocket socket = new DatagramSocket(0, LOOPBACK)) {
+                socket.setSoTimeout(60_000);
+                DatagramPacket packet = new DatagramPacket(new byte[1_250], 1_250, socket.getLocalSocketAddress());
+                long startNanos = System.nanoTime();
+                for (int i = 0; i < 8; i++) {
+                    socket.send(packet);
+                }
+                for (int i = 0; i < 8; i++) {
+                    socket.receive(packet);
+                }
+                // This is a lower bound, which a busy machine cannot break.
+                assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(80));
+            }
         }
     }
 

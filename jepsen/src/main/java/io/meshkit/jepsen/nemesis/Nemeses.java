@@ -34,6 +34,9 @@ public final class Nemeses {
             nemeses.add(() -> new PartitionNemesis(shape));
         }
         nemeses.add(() -> new LossNemesis(LossNemesis.PERCENT_DEFAULT));
+        nemeses.add(() -> new SilenceNemesis(false));
+        nemeses.add(() -> new SilenceNemesis(true));
+        nemeses.add(BandwidthNemesis::new);
         nemeses.add(DiskFullNemesis::new);
         nemeses.add(DiskLowNemesis::new);
         for (DiskNemesis.Kind kind : DiskNemesis.Kind.values()) {

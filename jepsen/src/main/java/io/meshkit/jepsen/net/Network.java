@@ -1,6 +1,7 @@
 package io.meshkit.jepsen.net;
 
 import io.meshkit.process.Commands;
+import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,10 +88,10 @@ public final class Network implements AutoCloseable {
         throw new IOException("failed to create a network namespace");
     }
 
-    private void runInNamespace(String node, String... command) throws IOException {
+    private String runInNamespace(String node, String... command) throws IOException {
         List<String> fullCommand = new ArrayList<>(commandPrefix(node));
         fullCommand.addAll(List.of(command));
-        Commands.run(fullCommand, Commands.NO_INPUT);
+        return Commands.run(fullCommand, Commands.NO_INPUT);
     }
 
     /** Returns the prefix that runs a command in the node's namespace. It execs the command, keeping the pid. */
@@ -130,12 +131,63 @@ public final class Network implements AutoCloseable {
         Commands.run(List.of("nft", "-f", "-"), NftRules.isolate(names, addresses()));
     }
 
+    /**
+     * Drops the packets of the connections that exist now, as a firewall does that has forgotten them. New ones work.
+     *
+     * @param nodes the nodes whose connections to others are affected, besides those of the test's own clients
+     */
+    public void silenceConnections(Collection<String> nodes) throws IOException {
+        StringBuilder connections = new StringBuilder(Commands.run("ss", "-Htun"));
+        for (String node : nodes) {
+            connections.append('\n').append(runInNamespace(node, "ss", "-Htun"));
+        }
+        Commands.run(List.of("nft", "-f", "-"), NftRules.silence(NftRules.parseClientSockets(connections.toString())));
+    }
+
+    /** Ends {@link #silenceConnections}, and returns the number of packets that it has ever dropped. */
+    public long endSilence() throws IOException {
+        Commands.run(List.of("nft", "-f", "-"), NftRules.silence(List.of()));
+        return readCounter("silent");
+    }
+
+    /** Limits what the node sends, with a queue of 100 ms. */
+    public void limitBandwidth(String node, int megabits) throws IOException {
+        runInNamespace(
+                node,
+                "tc",
+                "qdisc",
+                "add",
+                "dev",
+                "eth0",
+                "root",
+                "tbf",
+                "rate",
+                megabits + "mbit",
+                "burst",
+                "4k",
+                "latency",
+                "100ms");
+    }
+
+    /** Ends {@link #limitBandwidth}, and returns how often a packet had to wait. */
+    public long endBandwidthLimit(String node) throws IOException {
+        String statistics = runInNamespace(node, "tc", "-s", "-j", "qdisc", "show", "dev", "eth0");
+        runInNamespace(node, "tc", "qdisc", "del", "dev", "eth0", "root");
+        return JsonTrees.parse(statistics)
+                .getAsJsonArray()
+                .get(0)
+                .getAsJsonObject()
+                .get("overlimits")
+                .getAsLong();
+    }
+
     /** Stops dropping packets. */
     public void heal() throws IOException {
         block(Set.of());
         blockRequests(Set.of());
         setPacketLoss(Set.of(), 0);
         isolate(Set.of());
+        endSilence();
     }
 
     /** Returns the number of packets that {@link #block} and {@link #blockRequests} have dropped. */

@@ -5,15 +5,17 @@ import com.google.gson.JsonObject;
 import io.meshkit.process.Conditions;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Generates the nftables scripts with which a fault test's network drops packets, and parses nft's counters.
  *
- * <p>The rules consult four sets. Three contain links, as (source, destination) pairs: {@code blocked} links drop all
+ * <p>The rules consult five sets. Three contain links, as (source, destination) pairs: {@code blocked} links drop all
  * packets, {@code unheard} links drop only requests, and {@code lossy} links drop a percentage. The set {@code apart}
- * contains the addresses of fully isolated hosts. Link rules are in the forward hook, which only packets between nodes
+ * contains the addresses of fully isolated hosts, and {@code silent} the clients' ends of single connections. Link rules are in the forward hook, which only packets between nodes
  * pass through.
  */
 final class NftRules {
@@ -21,6 +23,8 @@ final class NftRules {
     private static final String BLOCKED_SET = "blocked";
     private static final String LOSSY_SET = "lossy";
     private static final String ISOLATED_SET = "apart";
+
+    private static final Pattern CLIENT_SOCKET = Pattern.compile("(?m)^.*?(10\\.77\\.\\d+\\.\\d+)]?:(\\d+)");
 
     private NftRules() {}
 
@@ -37,6 +41,8 @@ final class NftRules {
                   set lossy { type ipv4_addr . ipv4_addr; }
                   set apart { type ipv4_addr; }
                   set unheard { type ipv4_addr . ipv4_addr; }
+                  set silent { type ipv4_addr . inet_service; }
+                  counter silent { }
                   counter blocked { }
                   counter lost { }
                   counter apart { }
@@ -46,6 +52,8 @@ final class NftRules {
                     iifname "DELAY_DEVICE" accept
                     ip saddr . ip daddr @blocked counter name "blocked" drop
                     ip saddr . ip daddr @unheard meta l4proto { tcp, udp } th dport < 32768 counter name "blocked" drop
+                    meta l4proto { tcp, udp } ip saddr . th sport @silent counter name "silent" drop
+                    meta l4proto { tcp, udp } ip daddr . th dport @silent counter name "silent" drop
                     ip saddr . ip daddr @lossy jump loss
                     ip saddr @apart counter name "apart" drop
                     ip daddr @apart counter name "apart" drop
@@ -53,6 +61,7 @@ final class NftRules {
                   # The runner's own clients get no answers. To drop what they send would give them an error instead.
                   chain input {
                     type filter hook input priority 0; policy accept;
+                    meta l4proto { tcp, udp } ip daddr . th dport @silent counter name "silent" drop
                     ip saddr @apart counter name "apart" drop
                   }
                 }
@@ -84,6 +93,24 @@ final class NftRules {
                 : flushCommand + "add element " + TABLE + " " + ISOLATED_SET + " { "
                         + names.stream().map(name -> address(addresses, name)).collect(Collectors.joining(", "))
                         + " }\n";
+    }
+
+    /** Returns a script that replaces the silent connections, each given by its client's address and port. */
+    static String silence(Collection<String> sockets) {
+        return "flush set " + TABLE + " silent\n"
+                + sockets.stream()
+                        .map(socket -> "add element " + TABLE + " silent { " + socket.replace(":", " . ") + " }\n")
+                        .collect(Collectors.joining());
+    }
+
+    /** Returns the local addresses with an ephemeral port in the test's network, from the output of {@code ss -Htun}. */
+    static List<String> parseClientSockets(String connections) {
+        return CLIENT_SOCKET
+                .matcher(connections)
+                .results()
+                .filter(socket -> Integer.parseInt(socket.group(2)) >= 32_768)
+                .map(socket -> socket.group(1) + ":" + socket.group(2))
+                .toList();
     }
 
     private static String replaceLinkSet(String set, Collection<Link> links, Map<String, String> addresses) {

@@ -9,6 +9,7 @@ public enum Capability {
     VETH("veth", "virtual network links between them (ip, of iproute2)"),
     NFTABLES("nft", "dropping packets by source and destination (nft, of nftables)"),
     NUMGEN("numgen", "dropping packets at random (nft numgen)"),
+    TBF("tbf", "limiting the bandwidth of a link (tc, of iproute2)"),
     TMPFS("tmpfs", "a file system in memory of a limited size"),
     LOOP("loop", "an ext4 image on a loop device, and shutting it down (root; mkfs.ext4, of e2fsprogs)"),
     FUSE("fuse", "a file whose content a process serves (/dev/fuse)"),

@@ -27,6 +27,7 @@ public final class CapabilityProbe {
                 nft add table inet jprobe && nft add chain inet jprobe c &&
                     nft add rule inet jprobe c numgen random mod 100 '<' 10 drop
                 status=$?; nft delete table inet jprobe; return $status; }
+            tbf() { tc qdisc add dev lo root tbf rate 1gbit burst 1m latency 1ms && tc qdisc del dev lo root; }
             tmpfs() { d=$(mktemp -d) && mount -t tmpfs -o size=1m jepsen "$d" && umount "$d" && rmdir "$d"; }
             loop() {
                 command -v mkfs.ext4 || { echo "no mkfs.ext4; install e2fsprogs"; return 1; }
@@ -38,6 +39,7 @@ public final class CapabilityProbe {
             t VETH veth
             t NFTABLES nftables
             t NUMGEN numgen
+            t TBF tbf
             t TMPFS tmpfs
             t LOOP loop
             t FUSE fuse

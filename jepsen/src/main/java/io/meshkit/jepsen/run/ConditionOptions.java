@@ -14,8 +14,11 @@ final class ConditionOptions {
     @Option(names = "--loss", paramLabel = "PERCENT", description = Conditions.LOSS_HELP)
     String loss = "0";
 
+    @Option(names = "--bandwidth", paramLabel = "RATE", description = Conditions.BANDWIDTH_HELP)
+    String bandwidth = "0";
+
     /** Returns the conditions, or throws {@link IllegalArgumentException} if a value is invalid. */
     Conditions parse() {
-        return Conditions.parse(rtt, sync, loss);
+        return Conditions.parse(rtt, sync, loss, bandwidth);
     }
 }

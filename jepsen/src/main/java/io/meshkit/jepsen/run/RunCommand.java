@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
             "Workloads: register, append, audit, certificate, client, idem, lease, lock, own, rbac, shard, watch.",
             "Faults: kill, kill:all, pause, partition:one|leader|majority|ring|one-way|bridge, loss,",
             "loss:PERCENT, disk-full, disk-low, disk-hang, disk-slow, disk-corrupt, power, torn-write,",
-            "bitflip, clock, member, install, wipe, snapshot-rollback, clock:days,",
+            "silence, silence:all, bandwidth, bitflip, clock, member, install, wipe, snapshot-rollback, clock:days,",
             "transfer; upgrade: from the version of --former to this one, half-way back, and forward again.",
             "By role, as the client workload needs: kill|stop|restart|pause|isolate:leader|follower.",
             "For the own workload: worker:kill|pause|cut|retire|drain; kill:plan: the leader, during a plan.",

@@ -57,4 +57,14 @@ class NftRulesTest {
         assertThat(NftRules.parsePacketCount(json, "lost")).isEqualTo(3);
         assertThatThrownBy(() -> NftRules.parsePacketCount(json, "other")).hasMessageContaining("no counter other");
     }
+
+    @Test
+    void clientSockets_areTheLocalAddressesWithEphemeralPorts() {
+        assertThat(NftRules.parseClientSockets("""
+                tcp ESTAB 0 0 [::ffff:10.77.1.1]:40000 [::ffff:10.77.1.10]:7001
+                tcp ESTAB 0 0 10.77.1.10:7001 10.77.2.10:40001
+                udp ESTAB 0 0 10.77.2.1:40002 10.77.2.10:7000
+                tcp ESTAB 0 0 127.0.0.1:40003 127.0.0.1:7000
+                """)).containsExactly("10.77.1.1:40000", "10.77.2.1:40002");
+    }
 }

@@ -23,6 +23,7 @@ public record MeasuredConditions(Conditions configured, double measuredRoundTrip
         json.addProperty("rttMs", configured.roundTripMs());
         json.addProperty("syncMs", configured.syncMs());
         json.addProperty("lossPercent", configured.lossPercent());
+        json.addProperty("megabitsPerSecond", configured.megabits());
         json.addProperty("measuredRttMs", measuredRoundTripMs);
         return json;
     }

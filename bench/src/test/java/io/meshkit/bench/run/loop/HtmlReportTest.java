@@ -42,7 +42,8 @@ class HtmlReportTest {
 
         Duration halfTheLatency =
                 Duration.ofNanos(Math.round(results.summaries().getFirst().p50Ms() * 1e6 / 2));
-        results.setConditions(new MeasuredConditions(new Conditions(halfTheLatency, Duration.ofMillis(20), 1), 40.25));
+        results.setConditions(
+                new MeasuredConditions(new Conditions(halfTheLatency, Duration.ofMillis(20), 1, 0), 40.25));
 
         String conditions = "20 ms added to each sync, 1 % packet loss. Measured round trip: 40.25 ms.";
         assertThat(TextReport.format(results)).contains("p50 RTT", " 2.00 ", conditions);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Checks in a fault test's history that the failure of one registry node did not disturb the test applications. No call
  * may fail, no lease, leadership or shard may be lost, and no call or watch event may wait longer than 1.5 s. A wait
- * that overlaps a leader election may last as long as the election plus 1 s.
+ * that overlaps a leader election may last as long as the election plus 1 s, and one for which a silent connection must be replaced may last 3.5 s.
  *
  * <p>The applications record failures, losses and long waits as {@code client-*} events, and the fault injector (the
  * nemesis) records the elections.
@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class AvailabilityChecker implements Checker {
     private static final long WAIT_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
     private static final long ELECTION_ALLOWANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
     private static final String CALLS = "calls";
 
     /** The interval from the fault on the leader until another node was elected. */
@@ -36,13 +37,15 @@ public final class AvailabilityChecker implements Checker {
     public Judgement check(History history) {
         Findings findings = new Findings(name());
         List<Election> elections = findElections(history);
+        List<Election> outages = new ArrayList<>(elections);
+        outages.addAll(findSilences(history));
         for (Event event : history.events()) {
             switch (event.opName()) {
                 case "client-failed" -> findings.violation("a call failed", List.of(event), "no call may fail");
                 case "client-lost" ->
                     findings.violation(
                             "a client lost a lease or a shard", List.of(event), "leases and shards must be kept");
-                case "client-waited" -> checkWait(findings, event, elections);
+                case "client-waited" -> checkWait(findings, event, outages);
                 case "client-end" -> {
                     JsonObject counts = JsonFields.object(event.value());
                     findings.count(CALLS, JsonFields.number(counts, "calls"));
@@ -64,6 +67,19 @@ public final class AvailabilityChecker implements Checker {
             }
         }
         return elections;
+    }
+
+    /** The time in which clients replace their connections is allowed for like an election. */
+    private static List<Election> findSilences(History history) {
+        return history.events().stream()
+                .filter(event -> event.process().equals("nemesis")
+                        && event.value() instanceof JsonObject fault
+                        && fault.has("silenced"))
+                .map(event -> {
+                    long atNanos = JsonFields.number(JsonFields.object(event.value()), "silenced");
+                    return new Election(event, atNanos, atNanos + SILENCE_NANOS);
+                })
+                .toList();
     }
 
     private static void checkWait(Findings findings, Event event, List<Election> elections) {
