@@ -127,6 +127,7 @@ client() {
             planned_ms=$((planned_ms + 2 * (${fault#*=} + 3000)))
         done
     done
+    faults+=,silence,bandwidth steps+=,8000,6000 planned_ms=$((planned_ms + 20000))
     within $((client_rounds * 300 + spare_s)) ./omnirelay jepsen run --workload client --nemesis "${faults#,}" --steps "${steps#,}" \
         --quiet 3000 --time-limit $((planned_ms / 1000 + 3)) --rate 10 --concurrency 1n --seed "$seed" --out "$out/client"
 }

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** A nemesis (fault injector) that limits what each node can send. The evidence is how often packets had to wait. */
 record BandwidthNemesis() implements Nemesis {
-    private static final int MEGABITS = 2;
+    private static final int KILOBITS = 1_500;
 
     @Override
     public String name() {
@@ -23,9 +23,9 @@ record BandwidthNemesis() implements Nemesis {
     public Injection inject(FaultContext context) throws IOException {
         List<String> nodes = context.cluster().ids();
         for (String node : nodes) {
-            context.network().limitBandwidth(node, MEGABITS);
+            context.network().limitBandwidth(node, KILOBITS);
         }
-        return Evidence.injection(MEGABITS + " Mbit/s from each node", () -> {
+        return Evidence.injection(KILOBITS + " kbit/s from each node", () -> {
             long waits = 0;
             for (String node : nodes) {
                 waits += context.network().endBandwidthLimit(node);

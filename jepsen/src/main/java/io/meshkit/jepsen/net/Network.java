@@ -151,7 +151,7 @@ public final class Network implements AutoCloseable {
     }
 
     /** Limits what the node sends, with a queue of 100 ms. */
-    public void limitBandwidth(String node, int megabits) throws IOException {
+    public void limitBandwidth(String node, int kilobits) throws IOException {
         runInNamespace(
                 node,
                 "tc",
@@ -162,9 +162,9 @@ public final class Network implements AutoCloseable {
                 "root",
                 "tbf",
                 "rate",
-                megabits + "mbit",
+                kilobits + "kbit",
                 "burst",
-                "4k",
+                "2k",
                 "latency",
                 "100ms");
     }

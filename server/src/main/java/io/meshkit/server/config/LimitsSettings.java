@@ -153,9 +153,9 @@ final class LimitsSettings {
                     .hazard("callers can fill this much memory, multiplied by limits.connections-max"),
             choice(
                     "http3.congestion-control",
-                    "cubic",
-                    List.of("cubic", "bbr"),
-                    "How HTTP/3 decides how fast to send. bbr is faster where packets are lost at random."),
+                    "bbr",
+                    List.of("bbr", "cubic"),
+                    "How HTTP/3 decides how fast to send. bbr is far faster where packets are lost at random; cubic can be faster for large responses on a local network."),
             number(
                     "http3.resets-max",
                     "streams",

@@ -37,6 +37,9 @@ public final class MemberChannels implements AutoCloseable {
     private static final int CHECKS_BEFORE_PING = 5;
     private static final int CHECKS_BEFORE_CLOSING = 25;
 
+    /** A new connection gets longer, because a busy member would otherwise never finish its handshake. */
+    private static final int CHECKS_FOR_HANDSHAKE = 40;
+
     private final MemberDirectory directory;
     private final MemberTls tls;
     private final Executor executor;
@@ -63,7 +66,7 @@ public final class MemberChannels implements AutoCloseable {
         return new MemberChannels(directory, tls, executor);
     }
 
-    /** Sets a listener that is called every 2.5 s for each silent member. It must not block. */
+    /** Sets a listener that is called whenever the channel to a silent member is replaced. It must not block. */
     public void onSilence(Consumer<NodeId> listener) {
         onSilence = listener;
     }
@@ -166,7 +169,7 @@ public final class MemberChannels implements AutoCloseable {
             }
             // The number of consecutive checks, including this one, during which nothing has arrived from the member.
             int silentChecks = link.silenceDetector().countCheck();
-            if (silentChecks >= CHECKS_BEFORE_CLOSING) {
+            if (silentChecks >= (link.silenceDetector().hasReceived() ? CHECKS_BEFORE_CLOSING : CHECKS_FOR_HANDSHAKE)) {
                 // Also replace a connection that is still being opened: the kernel backs off between its retries, so a
                 // fresh attempt succeeds sooner once the member is reachable.
                 links.computeIfPresent(

@@ -15,6 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class SilenceDetector implements ClientInterceptor {
     private final AtomicInteger silentChecks = new AtomicInteger();
+    private volatile boolean received;
+
+    boolean hasReceived() {
+        return received;
+    }
 
     /** Counts a check, and returns the number of checks since something last arrived. */
     int countCheck() {
@@ -23,6 +28,9 @@ final class SilenceDetector implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        return next.newCall(method, Progress.observe(options, bytes -> silentChecks.set(0)));
+        return next.newCall(method, Progress.observe(options, bytes -> {
+            received = true;
+            silentChecks.set(0);
+        }));
     }
 }

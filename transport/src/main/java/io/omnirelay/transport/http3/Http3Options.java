@@ -10,7 +10,7 @@ package io.omnirelay.transport.http3;
  * @param resetsMax the number of aborted streams after which a client is asked to reconnect, because each leaks some
  *     memory. Default 10,000; 10 to 1,000,000
  * @param retryTokenSeconds the lifetime of a QUIC address validation token. Default 10; 1 to 300
- * @param congestionControl how the server decides how fast to send. Default CUBIC
+ * @param congestionControl how the server decides how fast to send. Default BBR
  */
 public record Http3Options(
         boolean enabled,
@@ -31,7 +31,7 @@ public record Http3Options(
     /** Creates options with the default congestion control. */
     public Http3Options(
             boolean enabled, int streamWindowBytes, int connectionWindowBytes, int resetsMax, int retryTokenSeconds) {
-        this(enabled, streamWindowBytes, connectionWindowBytes, resetsMax, retryTokenSeconds, CongestionControl.CUBIC);
+        this(enabled, streamWindowBytes, connectionWindowBytes, resetsMax, retryTokenSeconds, CongestionControl.BBR);
     }
 
     public Http3Options {

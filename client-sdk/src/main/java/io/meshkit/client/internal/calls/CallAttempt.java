@@ -36,6 +36,9 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
 
         /** Returns true if an attempt that may still be applied can be given up for another. */
         boolean isRepeatable();
+
+        /** See {@link InFlight#hasAlternative}. */
+        boolean hasAlternative(CallAttempt<R> attempt);
     }
 
     private final AttemptPermit permit;
@@ -171,6 +174,11 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
         return current != null
                 && current.silentNanos() < 0
                 && Objects.requireNonNull(route).kind() != TransportKind.HTTP3;
+    }
+
+    @Override
+    public boolean hasAlternative() {
+        return owner.hasAlternative(this);
     }
 
     @Override

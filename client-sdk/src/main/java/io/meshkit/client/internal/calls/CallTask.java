@@ -296,12 +296,21 @@ public final class CallTask<Q extends Message, R extends Message>
             }
         } else if (transfer != null && hasAttemptTimeout() && transfer.silentNanos() >= attemptTimeoutNanos) {
             attempt.abort(Status.DEADLINE_EXCEEDED);
-        } else if (settings.retries()
-                && regionRoute.pinnedNodeId() == null
-                && (transfer == null || !transfer.isReceiving())
-                && (unhealthy || isLate(attempt, now))) {
+        } else if (mayMove(attempt) && (unhealthy || isLate(attempt, now))) {
             hedge(attempt);
         }
+    }
+
+    private boolean mayMove(CallAttempt<R> attempt) {
+        BulkTransfer transfer = attempt.transfer();
+        return settings.retries()
+                && regionRoute.pinnedNodeId() == null
+                && (transfer == null || !transfer.isReceiving());
+    }
+
+    @Override
+    public boolean hasAlternative(CallAttempt<R> attempt) {
+        return mayMove(attempt) && isRepeatable() && regionRoute.router().hasResponsiveNodeExcept(attempt.node());
     }
 
     private boolean isLate(CallAttempt<R> attempt, long now) {

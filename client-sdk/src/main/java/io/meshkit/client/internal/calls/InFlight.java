@@ -22,6 +22,11 @@ public interface InFlight {
         return false;
     }
 
+    /** Returns true if this can continue at another node that responds, and so needs no new connection to this one. */
+    default boolean hasAlternative() {
+        return false;
+    }
+
     /** Called when a connection to the node was silent, so that what is waiting on it can begin again on the next one. */
     default void connectionReplaced(Channel connection) {}
 }

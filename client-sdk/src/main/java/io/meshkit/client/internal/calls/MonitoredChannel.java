@@ -9,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.internal.Progress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +32,7 @@ final class MonitoredChannel extends Channel {
     private final AtomicInteger openCalls = new AtomicInteger();
     private final Set<ClientCall<?, ?>> probes = ConcurrentHashMap.newKeySet();
     private volatile boolean received;
+    private long lastPackets;
     private long silentNanos;
     private int doublings = FIRST_DOUBLINGS;
 
@@ -60,7 +62,10 @@ final class MonitoredChannel extends Channel {
 
     /** Counts a period in which this process has run, and returns true if the connection has been silent for too long. */
     boolean countSilence(long periodNanos, long limitNanos) {
-        if (received) {
+        // A busy node's QUIC stack acknowledges a probe long before it is answered.
+        long packets = channel instanceof Http3Channel http3 ? http3.packetsReceived() : 0;
+        if (received || packets != lastPackets) {
+            lastPackets = packets;
             received = false;
             silentNanos = 0;
             doublings = 0;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -202,11 +203,11 @@ final class NodeChannels {
                 .forEach(channel -> HealthProbe.send(channel, timeout, (result, status) -> {}));
     }
 
-    /** Counts a period for each connection, and replaces and returns those that have been silent for too long. */
-    List<Channel> replaceSilent(long periodNanos, long limitNanos) {
+    /** Counts a period for each connection, and replaces and returns those that have been silent for too long, if a new one is needed. */
+    List<Channel> replaceSilent(long periodNanos, long limitNanos, BooleanSupplier isNeeded) {
         List<Channel> replaced = new ArrayList<>();
         channels.forEach((key, channel) -> {
-            if (channel.countSilence(periodNanos, limitNanos)) {
+            if (channel.countSilence(periodNanos, limitNanos) && isNeeded.getAsBoolean()) {
                 channel.replace();
                 if (key.purpose() == Purpose.CALLS && callChannels.get(key.kind()) instanceof SessionChannel session) {
                     session.reopen();

@@ -4,6 +4,7 @@ import io.meshkit.client.internal.supervision.Backoff;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +30,8 @@ final class NodeHealth {
     /** The least silence after a probe for which a connection is replaced. That costs a handshake, so it comes later. */
     private static final long REPLACE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
+    private static final int SLOW_PROBE_FACTOR = 4;
+    private static final long SLOW_PROBE_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROBE_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The node's health, from best to worst. */
@@ -58,6 +61,7 @@ final class NodeHealth {
     private final CallContext context;
     private final Prober prober;
     private final NodeChannels channels;
+    private final double jitter = ThreadLocalRandom.current().nextDouble();
     /** The waiting calls and watches, with their start times. */
     private final Map<InFlight, Long> inFlight = new ConcurrentHashMap<>();
 
@@ -66,6 +70,7 @@ final class NodeHealth {
     private volatile Status status = Status.SERVING;
     private volatile boolean receivedSinceTick;
     private volatile boolean everResponded;
+    private volatile long lastResponseNanos;
     private volatile long streamIntervalNanos = STREAM_INTERVAL_NANOS;
     private volatile long lastProbeNanos;
 
@@ -76,6 +81,8 @@ final class NodeHealth {
     private int silentTicks;
 
     private long bytesAtLastTick;
+    private long slowestProbeNanos;
+    private long slowestProbeAtNanos;
     private int failures;
     private long nextProbeNanos;
     private long confirmedUntilNanos;
@@ -135,6 +142,7 @@ final class NodeHealth {
     /** Records a response. A NOT_SERVING node still responds to some calls, so only a probe restores it. */
     void recordResponse() {
         receivedSinceTick = true;
+        lastResponseNanos = context.nanoTime();
         everResponded = true;
         if (status != Status.SERVING) {
             synchronized (this) {
@@ -166,7 +174,7 @@ final class NodeHealth {
         scheduleTick();
         if (inFlight.keySet().stream().noneMatch(InFlight::isUploading)) {
             countSilence();
-            channels.replaceSilent(TICK_NANOS, context.latency().timeoutNanos(REPLACE_MIN_NANOS))
+            channels.replaceSilent(TICK_NANOS, replaceAfterNanos(), this::needsConnection)
                     .forEach(connection ->
                             List.copyOf(inFlight.keySet()).forEach(waiter -> waiter.connectionReplaced(connection)));
         }
@@ -175,6 +183,29 @@ final class NodeHealth {
         }
         boolean unhealthy = status().compareTo(Status.NOT_SERVING) >= 0;
         inFlight.keySet().forEach(waiter -> waiter.check(unhealthy));
+    }
+
+    /** The clients of a node with many connections spread their handshakes over half the probe interval that it asks for. */
+    private synchronized long replaceAfterNanos() {
+        // A node that has just been slow is probably overloaded, and handshakes would add to that.
+        return Math.max(
+                        context.latency().timeoutNanos(REPLACE_MIN_NANOS),
+                        SLOW_PROBE_FACTOR * slowestRecentProbeNanos())
+                + (long) (jitter * (streamIntervalNanos - STREAM_INTERVAL_NANOS) / 2);
+    }
+
+    private long slowestRecentProbeNanos() {
+        return context.nanoTime() - slowestProbeAtNanos < SLOW_PROBE_MEMORY_NANOS ? slowestProbeNanos : 0;
+    }
+
+    /** Nothing moves to another node while this one responds on some of its connections. */
+    private boolean needsConnection() {
+        return status != Status.SILENT || !inFlight.keySet().stream().allMatch(InFlight::hasAlternative);
+    }
+
+    /** Returns true if the node has responded lately, even if only to say that it cannot serve. */
+    boolean isResponsive() {
+        return everResponded && status != Status.SILENT && context.nanoTime() - lastResponseNanos < REPLACE_MIN_NANOS;
     }
 
     private synchronized void countSilence() {
@@ -219,6 +250,11 @@ final class NodeHealth {
         probing = false;
         status = result.status();
         if (status != Status.SILENT) {
+            if (now - lastProbeNanos > slowestRecentProbeNanos()) {
+                slowestProbeNanos = now - lastProbeNanos;
+                slowestProbeAtNanos = now;
+            }
+            lastResponseNanos = now;
             everResponded = true;
             context.latency().add(now - lastProbeNanos);
             streamIntervalNanos = Math.max(STREAM_INTERVAL_NANOS, result.intervalNanos());

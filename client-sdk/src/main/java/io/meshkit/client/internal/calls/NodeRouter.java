@@ -144,6 +144,11 @@ public final class NodeRouter {
         return nodes.stream().anyMatch(node -> node != excluded && node.health().isConfirmed());
     }
 
+    /** Returns true if another node has responded lately. If none has, the fault may be in this client's connections. */
+    public boolean hasResponsiveNodeExcept(NodeChannel excluded) {
+        return nodes.stream().anyMatch(node -> node != excluded && node.health().isResponsive());
+    }
+
     /** Like {@link #pick}, but starts a new round if no node is left. */
     public @Nullable AttemptPermit pickOrStartRound(boolean prefersLeader, Set<NodeChannel> triedNodes) {
         AttemptPermit permit = pick(prefersLeader, triedNodes);

@@ -242,8 +242,8 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         attempts++;
         Message request = spec.requestWith(
                 resumeState.begin().toBuilder().setBatched(true).build());
-        WatchStream opening =
-                new WatchStream(permit, watches.executor(), wake, this::onBytes, this::leaveUnhealthyNode);
+        WatchStream opening = new WatchStream(
+                permit, watches.executor(), wake, this::onBytes, this::leaveUnhealthyNode, this::hasAlternative);
         stream = opening;
         awaitingMessage = false;
         opening.start(spec.method(), request, requestHeaders);
@@ -287,6 +287,10 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         if (regionRoute.pinnedNodeId() == null && regionRoute.router().hasConfirmedNodeExcept(node)) {
             current.interrupt(WatchErrors.nodeUnhealthy(node));
         }
+    }
+
+    private boolean hasAlternative(NodeChannel node) {
+        return regionRoute.pinnedNodeId() == null && regionRoute.router().hasResponsiveNodeExcept(node);
     }
 
     /** Handles the stream's next message or its end. Returns false if it has to wait. */

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
     private final Executor executor;
     private final Runnable onArrival;
     private final LongConsumer onBytes;
+    private final Predicate<NodeChannel> hasAlternative;
     private final ReadAhead readAhead = new ReadAhead();
     private final long startNanos = System.nanoTime();
     private final Queue<Arrival> arrivals = new ConcurrentLinkedQueue<>();
@@ -72,7 +74,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
             Executor executor,
             Runnable onArrival,
             LongConsumer onBytes,
-            Consumer<WatchStream> onUnhealthyNode) {
+            Consumer<WatchStream> onUnhealthyNode,
+            Predicate<NodeChannel> hasAlternative) {
+        this.hasAlternative = hasAlternative;
         this.onBytes = onBytes;
         this.executor = executor;
         this.onArrival = onArrival;
@@ -113,6 +117,11 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
         if (unhealthy) {
             onUnhealthyNode.accept(this);
         }
+    }
+
+    @Override
+    public boolean hasAlternative() {
+        return hasAlternative.test(node());
     }
 
     @Override

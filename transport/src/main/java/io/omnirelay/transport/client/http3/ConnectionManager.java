@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ final class ConnectionManager {
     private final Set<Http3ClientCall<?, ?>> activeCalls = new HashSet<>();
     private final Set<Http3ClientCall<?, ?>> waiting = new LinkedHashSet<>();
     private final Set<Connection> connections = new HashSet<>();
+    private final AtomicLong packetsReceived = new AtomicLong();
     private volatile boolean shutdown;
     private volatile ConnectivityState state = ConnectivityState.IDLE;
     private @Nullable Connection currentConnection;
@@ -94,6 +96,11 @@ final class ConnectionManager {
             }
         });
         return connection;
+    }
+
+    /** Thread-safe. */
+    long packetsReceived() {
+        return packetsReceived.get();
     }
 
     /** Returns true if the current connection attempt has received a packet. Thread-safe. */
@@ -172,7 +179,8 @@ final class ConnectionManager {
             return;
         }
         state = ConnectivityState.CONNECTING;
-        pendingConnector = Connector.connect(settings, loop, this::onConnected, this::onConnectFailed);
+        pendingConnector = Connector.connect(
+                settings, loop, packetsReceived::incrementAndGet, this::onConnected, this::onConnectFailed);
     }
 
     private Connection onConnected() {

@@ -36,6 +36,7 @@ final class Connector {
 
     private final ChannelSettings settings;
     private final EventLoop loop;
+    private final Runnable onPacket;
     private final Supplier<Connection> onConnected;
     private final Consumer<Http3ConnectException> onFailed;
     private @Nullable Attempt currentAttempt;
@@ -46,10 +47,12 @@ final class Connector {
     private Connector(
             ChannelSettings settings,
             EventLoop loop,
+            Runnable onPacket,
             Supplier<Connection> onConnected,
             Consumer<Http3ConnectException> onFailed) {
         this.settings = settings;
         this.loop = loop;
+        this.onPacket = onPacket;
         this.onConnected = onConnected;
         this.onFailed = onFailed;
     }
@@ -62,9 +65,10 @@ final class Connector {
     static Connector connect(
             ChannelSettings settings,
             EventLoop loop,
+            Runnable onPacket,
             Supplier<Connection> onConnected,
             Consumer<Http3ConnectException> onFailed) {
-        Connector connector = new Connector(settings, loop, onConnected, onFailed);
+        Connector connector = new Connector(settings, loop, onPacket, onConnected, onFailed);
         connector.runOffLoop(connector::resolve);
         return connector;
     }
@@ -173,7 +177,10 @@ final class Connector {
     /** The attempt for one address. It is also the socket's last handler, which receives the kernel's errors. */
     private final class Attempt extends ChannelInboundHandlerAdapter {
         private final Consumer<Throwable> onFailure;
-        private final PacketActivityTracker liveness = new PacketActivityTracker(() -> packetReceived = true);
+        private final PacketActivityTracker liveness = new PacketActivityTracker(() -> {
+            packetReceived = true;
+            onPacket.run();
+        });
         private @Nullable Channel socket;
         private @Nullable Connection connection;
         private boolean finished;

@@ -81,6 +81,11 @@ public final class Http3Channel extends ManagedChannel {
         return Duration.ofNanos(connectionManager.nanosSinceFirstPacket());
     }
 
+    /** Returns the number of UDP packets that have arrived on all of this channel's connections. */
+    public long packetsReceived() {
+        return connectionManager.packetsReceived();
+    }
+
     /** Makes the next call open a new connection; calls in flight finish on their current one. */
     @Override
     public void enterIdle() {

@@ -8,12 +8,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
  * server. It is the first handler in the socket's pipeline, and runs on the event loop.
  */
 final class PacketActivityTracker extends ChannelInboundHandlerAdapter {
-    private final Runnable onFirstPacket;
-    private long packets;
+    private final Runnable onPacket;
+
     private long lastPacketNanos = System.nanoTime();
 
-    PacketActivityTracker(Runnable onFirstPacket) {
-        this.onFirstPacket = onFirstPacket;
+    PacketActivityTracker(Runnable onPacket) {
+        this.onPacket = onPacket;
     }
 
     /** Returns the time since the last packet, or since creation if none has arrived. */
@@ -24,9 +24,7 @@ final class PacketActivityTracker extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
         lastPacketNanos = System.nanoTime();
-        if (packets++ == 0) {
-            onFirstPacket.run();
-        }
+        onPacket.run();
         ctx.fireChannelRead(msg);
     }
 }

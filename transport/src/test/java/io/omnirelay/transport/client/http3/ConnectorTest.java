@@ -65,7 +65,7 @@ class ConnectorTest {
 
             loop.execute(() -> {
                 Connector connector = Connector.connect(
-                        settings, loop, () -> fail("The aborted attempt has connected"), failure::complete);
+                        settings, loop, () -> {}, () -> fail("The aborted attempt has connected"), failure::complete);
                 loop.onHandshake = quic -> {
                     connector.abort();
                     quic.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
