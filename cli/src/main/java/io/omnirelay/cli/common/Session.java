@@ -3,6 +3,7 @@ package io.omnirelay.cli.common;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
@@ -129,11 +130,17 @@ public final class Session implements AutoCloseable {
                 || endpoints.stream().anyMatch(endpoint -> endpoint.node().equals(settings.node()))) {
             return withCurrentMembers(members);
         }
-        streams.err()
-                .println(
-                        "note: client.yaml names no member, as with a load balancer, so each member is called at its own address");
+        Session direct = new Session(global, streams, settings, contextAt(members), followsPrimary);
+        if (CurrentMembers.fetch(direct.client).isEmpty()) {
+            direct.close();
+            throw RegistryException.of(
+                    ErrorCode.NO_QUORUM,
+                    "client.yaml leads to a load balancer, and no member can be reached from here at its own address",
+                    "The quorum may be healthy. Run this command on a machine that reaches the members: " + members
+                            + ".");
+        }
         close();
-        return new Session(global, streams, settings, contextAt(members), followsPrimary);
+        return direct;
     }
 
     private Session withCurrentMembers(List<Endpoint> members) {

@@ -76,7 +76,7 @@ public final class MachineChecks {
                 : Check.SOCKET_BUFFERS
                         .warning(
                                 MACHINE,
-                                observation + ", and HTTP/3 asks for " + Quantity.formatBytes(SOCKET_BUFFER_BYTES),
+                                observation + ", and HTTP/3 requests " + Quantity.formatBytes(SOCKET_BUFFER_BYTES),
                                 "Raise the limits, also in /etc/sysctl.d, and restart the nodes")
                         .withCommand("sysctl net.core.rmem_max=" + Math.max(receiveBytesMax, SOCKET_BUFFER_BYTES)
                                 + " net.core.wmem_max=" + Math.max(sendBytesMax, SOCKET_BUFFER_BYTES));

@@ -145,8 +145,9 @@ public final class DoctorCommand implements Callable<Integer> {
         try (Session session = quorum.session();
                 MemberPoll poll = new MemberPoll(session.client(), session::connect, List.of())) {
             // Polls all members, and adds an explanation for each one that does not respond.
-            QuorumView view = new UnresponsiveNodes(layout, quorum.upCommandText(layout))
+            QuorumView polled = new UnresponsiveNodes(layout, quorum.upCommandText(layout))
                     .explain(poll.poll(global.timeout(), QUERY_TIMEOUT));
+            QuorumView view = BalancedView.isBalanced(polled) ? BalancedView.of(polled, session.client()) : polled;
             endpoints = Stream.concat(
                             session.client().endpoints().stream()
                                     .filter(endpoint -> !view.removed().contains(endpoint.node())),
@@ -155,7 +156,7 @@ public final class DoctorCommand implements Callable<Integer> {
                                     .flatMap(nodeStatus -> view.member(nodeStatus.node()).stream())
                                     .map(Addresses::endpointOf))
                     .toList();
-            respondingNodes = view.nodes().stream()
+            respondingNodes = polled.nodes().stream()
                     .filter(nodeStatus -> nodeStatus.error() == null || nodeStatus.isForbidden())
                     .map(NodeStatus::node)
                     .toList();
@@ -165,8 +166,10 @@ public final class DoctorCommand implements Callable<Integer> {
                 return true;
             }
             long readyCount = view.nodes().stream().filter(NodeStatus::ready).count();
-            String observation =
-                    readyCount + " of " + view.nodes().size() + " members are ready, " + view.describeLeader();
+            long unseenCount =
+                    view.nodes().stream().filter(NodeStatus::isOnlySeenByLeader).count();
+            String observation = readyCount + " of " + view.nodes().size() + " members are ready, "
+                    + (unseenCount == 0 ? "" : unseenCount + " more are up, ") + view.describeLeader();
             findings.add(
                     view.hasMajority()
                             ? Check.MAJORITY.ok("quorum", observation)
@@ -177,6 +180,10 @@ public final class DoctorCommand implements Callable<Integer> {
             for (NodeStatus nodeStatus : view.nodes()) {
                 if (nodeStatus.error() != null) {
                     findings.add(unresponsiveWarning(nodeStatus, nodeStatus.error()));
+                } else if (nodeStatus.isOnlySeenByLeader()) {
+                    findings.add(Check.MEMBER.unknown(
+                            nodeStatus.node(),
+                            "the member responds to the leader, but its own address cannot be reached from here"));
                 } else if (!nodeStatus.ready() && !nodeStatus.isCorrupted() && view.hasMajority()) {
                     findings.add(Check.MEMBER
                             .warning(

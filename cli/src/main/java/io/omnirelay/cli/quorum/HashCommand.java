@@ -48,7 +48,8 @@ final class HashCommand implements Callable<Integer> {
     public Integer call() {
         Streams streams = quorum.streams();
         Format format = quorum.global().format();
-        try (Session session = quorum.session().withMembersThemselves()) {
+        try (Session configured = quorum.session();
+                Session session = configured.withMembersThemselves()) {
             GetStateHashRequest request = session.withReadOptions(GetStateHashRequest.getDefaultInstance());
             String onlyNode = quorum.global().node();
             if (onlyNode != null && format != Format.TABLE) {

@@ -43,6 +43,7 @@ final class RecordKindRules {
             "DeadlineCorrector",
             "FormerMembers",
             "LeftPeers",
+            "UnusedRecords",
             "RecoverHandler",
             "RestoreHandler",
             "RestoredRecords",

@@ -4,6 +4,7 @@ import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.health.LogReadFailures;
 import io.meshkit.raft.link.AcknowledgedIndex;
+import io.meshkit.raft.link.AppendWindow;
 import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.raft.link.Links;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.meshkit.v1.Leadership;
 import io.meshkit.v1.ResignRequest;
 import io.meshkit.v1.ResignResponse;
 import java.util.List;
-import java.util.Set;
+import java.util.TreeSet;
 
 /** Handles Resign, which ends a leadership or a wait for it. Without the campaign's lease, it is a forced release. */
 final class ResignHandler extends RecordHandlerWrapper<ResignRequest, Leadership> {
@@ -73,6 +73,6 @@ final class ResignHandler extends RecordHandlerWrapper<ResignRequest, Leadership
                     leaseId, "candidate " + request.getCandidateId() + " has lease " + leaseIds.getFirst()));
         }
         // Remove the candidate. If it was the leader, the next one in the queue is elected.
-        return Decision.put(Elections.withoutLeases(context, current, Set.of(leaseId)));
+        return Decision.put(Elections.withoutLeases(context, current, new TreeSet<>(List.of(leaseId))));
     }
 }

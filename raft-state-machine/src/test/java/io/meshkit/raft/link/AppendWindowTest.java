@@ -1,4 +1,4 @@
-package io.meshkit.raft.ratis;
+package io.meshkit.raft.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

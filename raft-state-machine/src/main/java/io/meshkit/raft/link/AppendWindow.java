@@ -1,4 +1,4 @@
-package io.meshkit.raft.ratis;
+package io.meshkit.raft.link;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,7 +13,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * With more, heartbeats would wait behind them on a slow network, and the appends would time out and be sent again.
  * On a fast network, the limit doubles with each round trip. Thread-safe.
  */
-final class AppendWindow {
+public final class AppendWindow {
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long REQUEST_BYTES_MIN = 128 << 10;
 
@@ -27,7 +27,7 @@ final class AppendWindow {
     private long inFlightBytes;
     private long recentBytes;
 
-    AppendWindow(LongSupplier clock) {
+    public AppendWindow(LongSupplier clock) {
         this.clock = clock;
     }
 
@@ -36,7 +36,7 @@ final class AppendWindow {
      *
      * @param isWaiting false if Ratis waits for no reply, because all appends were answered or have failed
      */
-    synchronized boolean isFull(long matchIndex, boolean isWaiting) {
+    public synchronized boolean isFull(long matchIndex, boolean isWaiting) {
         long nowNanos = clock.getAsLong();
         while (!inFlight.isEmpty() && inFlight.getFirst().lastIndex() <= matchIndex) {
             long bytes = inFlight.removeFirst().bytes();
@@ -51,7 +51,7 @@ final class AppendWindow {
     }
 
     /** Removes the entries that exceed the size of one request, except for the first, and counts the rest as sent. */
-    synchronized void send(AppendEntriesRequestProto.Builder request) {
+    public synchronized void send(AppendEntriesRequestProto.Builder request) {
         List<LogEntryProto> entries = List.copyOf(request.getEntriesList());
         if (entries.isEmpty()) {
             return;
