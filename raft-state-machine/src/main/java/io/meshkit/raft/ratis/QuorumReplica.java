@@ -504,7 +504,7 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public Map<String, Number> metrics() {
-        Map<String, Number> metrics = RatisMetrics.collect(config.self());
+        Map<String, Number> metrics = RatisMetrics.collect(config.self(), RatisSettings.groupId(config));
         metrics.put("replica.proposals_queued", proposer.queuedCount());
         metrics.put("replica.entries_in_flight_limit", entriesInFlightLimit());
         metrics.put("replica.read_rounds", readBarrier.rounds());

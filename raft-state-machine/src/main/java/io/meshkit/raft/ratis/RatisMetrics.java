@@ -7,6 +7,7 @@ import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Counting;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Gauge;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
@@ -27,11 +28,11 @@ final class RatisMetrics {
      * Returns the member's metrics, sorted by their names {@code <component>.<metric>}. A timer yields three values,
      * with the suffixes {@code .count}, {@code .mean_ms} and {@code .p99_ms}.
      */
-    static Map<String, Number> collect(NodeId member) {
+    static Map<String, Number> collect(NodeId member, RaftGroupId group) {
         Map<String, Number> metrics = new TreeMap<>();
         for (RatisMetricRegistry registry : MetricRegistries.global().getMetricRegistries()) {
             MetricRegistryInfo info = registry.getMetricRegistryInfo();
-            if (!(registry instanceof RatisMetricRegistryImpl impl) || !belongsTo(info.getPrefix(), member)) {
+            if (!(registry instanceof RatisMetricRegistryImpl impl) || !belongsTo(info.getPrefix(), member, group)) {
                 continue;
             }
             String namePrefix =
@@ -46,8 +47,8 @@ final class RatisMetrics {
         return metrics;
     }
 
-    private static boolean belongsTo(String prefix, NodeId member) {
-        return prefix.equals(member.value()) || prefix.startsWith(member.value() + "@");
+    private static boolean belongsTo(String prefix, NodeId member, RaftGroupId group) {
+        return prefix.equals(member.value()) || prefix.startsWith(member.value() + "@" + group);
     }
 
     private static void addMetric(Map<String, Number> metrics, String name, Metric metric) {
