@@ -135,7 +135,7 @@ public final class Session implements AutoCloseable {
             direct.close();
             throw RegistryException.of(
                     ErrorCode.NO_QUORUM,
-                    "client.yaml leads to a load balancer, and no member can be reached from here at its own address",
+                    "client.yaml has only the address of a load balancer, and no member can be reached from here at its own address",
                     "The quorum may be healthy. Run this command on a machine that reaches the members: " + members
                             + ".");
         }
