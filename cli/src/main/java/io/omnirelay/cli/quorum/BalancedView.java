@@ -25,7 +25,8 @@ final class BalancedView {
     }
 
     private static boolean isBalancer(NodeStatus node) {
-        return node.status() != null && !node.status().getNode().equals(node.node());
+        String responder = node.status() == null ? "" : node.status().getNode();
+        return !responder.isEmpty() && !responder.equals(node.node());
     }
 
     /** Returns one row for each member, with a balancer's response in the row of the member that has sent it. */
