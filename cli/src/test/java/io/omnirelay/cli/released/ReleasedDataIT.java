@@ -82,11 +82,28 @@ class ReleasedDataIT {
             quorum.down();
             quorum.renewCertificates();
             quorum.up();
-            assertThat(quorum.ok("quorum", "hash")).isEqualTo(before);
+            assertOnlyUnusedRecordsHaveGone(quorum, before, quorum.ok("quorum", "hash"));
             quorum.ok("mesh", "audit", "verify");
             // What came since is chained to the hash that the release itself has told.
             quorum.ok("mesh", "audit", "verify", "--after", end(release));
             assertRefused(quorum.context(quorum.adminToken()));
+        }
+    }
+
+    /** From feature level 6 on, the leader removes the release's old locks, which may happen between the two hashes. */
+    private static void assertOnlyUnusedRecordsHaveGone(ReleasedQuorum quorum, String before, String after)
+            throws IOException {
+        if (after.equals(before)) {
+            return;
+        }
+        List<String> row = List.of(before.lines().toList().getLast().split(" +"));
+        long revision = Long.parseLong(row.get(1));
+        quorum.ok("mesh", "audit", "verify", "--after", revision + "=" + row.get(3));
+        try (MeshKitClient client = MeshKitClient.open(quorum.context())) {
+            assertThat(history(client))
+                    .filteredOn(entry -> entry.getRevision() > revision)
+                    .extracting(AuditEntry::getVerb)
+                    .containsOnly("RemoveUnusedRecords");
         }
     }
 
