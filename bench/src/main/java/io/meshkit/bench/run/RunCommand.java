@@ -136,6 +136,15 @@ public final class RunCommand implements Callable<Integer> {
     int warmupRounds;
 
     @Option(
+            names = "--until-warm",
+            paramLabel = "TIME",
+            description = "Repeat the rounds on each system until its throughput and the JIT compilers have settled,"
+                    + " for at most this time, such as 15m. The report has the first round's figures next to the"
+                    + " warm ones. Replaces --warmup-rounds.")
+    @Nullable
+    String untilWarm;
+
+    @Option(
             names = "--out",
             paramLabel = "DIR",
             defaultValue = "bench-results",
@@ -343,9 +352,24 @@ public final class RunCommand implements Callable<Integer> {
                 options.duration("--warmup", measurement.warmup),
                 options.duration("--duration", measurement.duration),
                 warmupRounds,
+                warmupTimeMax(options),
                 roundOptions.rounds,
                 roundOptions.keys,
                 measurement.valueBytes,
                 watchers);
+    }
+
+    private Duration warmupTimeMax(OptionValues options) {
+        if (untilWarm == null) {
+            return Duration.ZERO;
+        }
+        if (warmupRounds > 0) {
+            throw options.usageError("--until-warm chooses the number of warm-up rounds. Remove --warmup-rounds.");
+        }
+        Duration time = options.duration("--until-warm", untilWarm);
+        if (!time.isPositive()) {
+            throw options.invalidOption("--until-warm", untilWarm + " is too short; specify a time such as 15m");
+        }
+        return time;
     }
 }

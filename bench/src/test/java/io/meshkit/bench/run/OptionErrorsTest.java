@@ -57,6 +57,13 @@ class OptionErrorsTest {
     }
 
     @Test
+    void run_untilWarm_needsATime_andNoFixedRounds() {
+        assertThat(refusal(new RunCommand(), "--until-warm=0s")).contains("--until-warm");
+        assertThat(refusal(new RunCommand(), "--until-warm=1m", "--warmup-rounds=1"))
+                .contains("Remove --warmup-rounds");
+    }
+
+    @Test
     void run_trickle_needsSystemsARateAndTime(@TempDir Path out) {
         assertThat(refusal(new RunCommand(), "--work=trickle")).contains("it needs --systems meshkit");
         assertThat(refusal(new RunCommand(), "--work=fleet")).contains("it needs --systems meshkit");

@@ -12,6 +12,7 @@ import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Stamps;
 import io.meshkit.bench.systems.Workload;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -90,6 +91,7 @@ public final class ShardGrowthBenchmark {
                         plan.warmup(),
                         plan.duration(),
                         WARMUP_ROUNDS,
+                        /* warmupTimeMax= */ Duration.ZERO,
                         ROUNDS,
                         shards,
                         plan.valueBytes(),

@@ -11,6 +11,7 @@ import java.util.List;
  * @param outstanding the concurrency levels (calls in flight) at which to measure, each at least 1
  * @param arrivals the fixed rates (calls per second) at which to measure, each at least 1
  * @param warmupRounds the number of initial rounds whose results are not counted
+ * @param warmupTimeMax if positive, each system repeats such rounds until it has settled, for at most this time
  * @param rounds how many times everything is measured; the median is reported
  * @param watchers the number of watches in the {@link Workload#WATCH} workload
  */
@@ -21,6 +22,7 @@ public record BenchmarkPlan(
         Duration warmup,
         Duration duration,
         int warmupRounds,
+        Duration warmupTimeMax,
         int rounds,
         int keys,
         int valueBytes,

@@ -69,6 +69,7 @@ public final class HtmlReport {
                     fsyncLatency.p50Ms(), fsyncLatency.p99Ms());
         }
         results.systems().forEach((system, description) -> page.text(system + ": " + description));
+        addColdAndWarmSection();
         addRecoveryTimes();
         addFleetSection();
         addTrickleSection();
@@ -118,8 +119,8 @@ public final class HtmlReport {
 
     /** Adds a table of the registry's throughput relative to each other system. */
     private void addRatioTable(Workload workload) {
-        List<String> registrySystems = systemNames(true);
-        List<String> otherSystems = systemNames(false);
+        List<String> registrySystems = results.systemNames(true);
+        List<String> otherSystems = results.systemNames(false);
         if (registrySystems.isEmpty() || otherSystems.isEmpty()) {
             return;
         }
@@ -139,6 +140,15 @@ public final class HtmlReport {
             }
         }
         page.table(headings, rows);
+    }
+
+    private void addColdAndWarmSection() {
+        if (results.warmUps().isEmpty()) {
+            return;
+        }
+        page.heading("Cold and warm");
+        ColdAndWarm.notes(results).forEach(page::text);
+        page.table(ColdAndWarm.HEADINGS, ColdAndWarm.rows(results));
     }
 
     private void addRecoveryTimes() {
@@ -193,12 +203,6 @@ public final class HtmlReport {
                 rssBytesByNode.entrySet().stream()
                         .map(node -> List.of(node.getKey(), Long.toString(node.getValue() >> 20)))
                         .toList());
-    }
-
-    private List<String> systemNames(boolean selectRegistry) {
-        return results.systems().keySet().stream()
-                .filter(system -> system.startsWith("meshkit") == selectRegistry)
-                .toList();
     }
 
     private static Object ratioCell(@Nullable ThroughputRatio ratio) {

@@ -38,6 +38,7 @@ public final class Results {
     private final Map<CellKey, List<Sample>> samples = new LinkedHashMap<>();
     private final Map<RecoveryKey, List<Double>> recoveryTimesMs = new LinkedHashMap<>();
     private final List<Sample> warmupSamples = new ArrayList<>();
+    private final Map<String, WarmUp> warmUpsBySystem = new LinkedHashMap<>();
     private final List<TrickleWindow> trickles = new ArrayList<>();
     private final List<FleetPhase> fleet = new ArrayList<>();
     private @Nullable MeasuredConditions conditions;
@@ -80,6 +81,21 @@ public final class Results {
         warmupSamples.add(sample);
     }
 
+    /** Returns the sample of the first warm-up round, or null if there is none. */
+    @Nullable
+    Sample firstWarmupRound(String system, BenchmarkPlan.Cell cell) {
+        return warmupSamples.stream()
+                .filter(sample ->
+                        sample.system().equals(system) && sample.cell().equals(cell))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the warm-up of each system, or an empty map if the number of warm-up rounds was fixed. */
+    Map<String, WarmUp> warmUps() {
+        return warmUpsBySystem;
+    }
+
     /** Adds the recovery time of one round in milliseconds, or NaN if the system did not recover in time. */
     public void addRecoveryTime(String system, Workload workload, double ms) {
         recoveryTimesMs
@@ -114,6 +130,13 @@ public final class Results {
 
     Map<String, String> systems() {
         return descriptionsBySystem;
+    }
+
+    /** Returns the names of the registry's targets, or those of the other systems. */
+    List<String> systemNames(boolean selectRegistry) {
+        return descriptionsBySystem.keySet().stream()
+                .filter(system -> system.startsWith("meshkit") == selectRegistry)
+                .toList();
     }
 
     public Map<RecoveryKey, List<Double>> recoveryTimesMs() {
@@ -169,12 +192,24 @@ public final class Results {
         JsonArray warmupsJson = new JsonArray();
         warmupSamples.forEach(sample -> warmupsJson.add(warmupJson(sample)));
         root.add("warmups", warmupsJson);
+        JsonArray settling = new JsonArray();
+        warmUpsBySystem.forEach((system, warmUp) -> settling.add(settlingJson(system, warmUp)));
+        root.add("untilWarm", settling);
         root.add(
                 "trickles",
                 GSON.toJsonTree(trickles.stream().map(TrickleWindow::toJson).toList()));
         root.add("fleet", GSON.toJsonTree(fleet));
         root.add("conditions", conditions == null ? JsonNull.INSTANCE : conditions.toJson());
         return JsonWriter.indented(root) + "\n";
+    }
+
+    private static JsonObject settlingJson(String system, WarmUp warmUp) {
+        JsonObject json = new JsonObject();
+        json.addProperty("system", system);
+        json.addProperty("settled", warmUp.isSettled());
+        json.addProperty("rounds", warmUp.rounds());
+        json.addProperty("elapsedMs", warmUp.elapsed().toMillis());
+        return json;
     }
 
     private static JsonObject timeJson(RecoveryKey key, List<Double> roundValues) {

@@ -1,5 +1,6 @@
 package io.meshkit.bench.run.loop;
 
+import io.meshkit.bench.run.quorum.CompilerMeter;
 import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.systems.AsyncOperation;
 import io.meshkit.bench.systems.Driver;
@@ -9,7 +10,10 @@ import io.meshkit.bench.systems.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +56,9 @@ public final class Runner {
      */
     public void run(Results results, Path file) throws IOException, InterruptedException {
         List<BenchmarkPlan.Cell> cells = plan.cells();
+        if (plan.warmupTimeMax().isPositive() && !cells.isEmpty()) {
+            warmUpUntilSettled(results, file);
+        }
         int totalRounds = plan.warmupRounds() + plan.rounds();
         int totalMeasurements = totalRounds * cells.size() * targets.size();
         int measurementNumber = 0;
@@ -78,10 +85,50 @@ public final class Runner {
                     }
                     Files.writeString(file, results.toJson());
                     printProgress(
-                            measurementNumber, totalMeasurements, isMeasuredRound ? "round" : "warm-up round", sample);
+                            String.format(
+                                    Locale.ROOT,
+                                    "%3d/%d %s",
+                                    measurementNumber,
+                                    totalMeasurements,
+                                    isMeasuredRound ? "round" : "warm-up round"),
+                            sample);
                 }
             }
         }
+    }
+
+    /** Every system has its cold round first. Then each is warmed up alone, so that no other system gives it idle time. */
+    private void warmUpUntilSettled(Results results, Path file) throws IOException, InterruptedException {
+        for (Target target : targets) {
+            runWarmupRound(target, results, file);
+        }
+        for (Target target : targets) {
+            WarmUp warmUp;
+            do {
+                warmUp = runWarmupRound(target, results, file);
+            } while (!warmUp.isSettled() && warmUp.elapsed().compareTo(plan.warmupTimeMax()) < 0);
+            progress.print("%s %s", target.name(), warmUp.describe());
+        }
+    }
+
+    private WarmUp runWarmupRound(Target target, Results results, Path file) throws IOException, InterruptedException {
+        WarmUp warmUp = results.warmUps().computeIfAbsent(target.name(), name -> new WarmUp());
+        long startNanos = System.nanoTime();
+        CompilerMeter compilers = new CompilerMeter(target.nodes());
+        List<Sample> samples = new ArrayList<>();
+        for (BenchmarkPlan.Cell cell : plan.cells()) {
+            Sample sample = measure(target, cell, warmUp.rounds() + 1);
+            if (sample != null) {
+                samples.add(sample);
+                results.addWarmup(sample);
+                printProgress("warm-up round", sample);
+            }
+        }
+        double busyCompilers = compilers.busyThreads();
+        warmUp.addRound(samples, busyCompilers, Duration.ofNanos(System.nanoTime() - startNanos));
+        progress.print("%s: %.2f compiler threads were busy", target.name(), busyCompilers);
+        Files.writeString(file, results.toJson());
+        return warmUp;
     }
 
     /** Deletes the keys, ignoring any that are already missing. */
@@ -172,12 +219,10 @@ public final class Runner {
                 window.kernelCounts());
     }
 
-    private void printProgress(int measurementNumber, int totalMeasurements, String round, Sample sample) {
+    private void printProgress(String round, Sample sample) {
         OperationStats stats = sample.stats();
         progress.print(
-                "%3d/%d %s %d %s %s %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms, errors: %s",
-                measurementNumber,
-                totalMeasurements,
+                "%s %d %s %s %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms, errors: %s",
                 round,
                 sample.round(),
                 sample.system(),

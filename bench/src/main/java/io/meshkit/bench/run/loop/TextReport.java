@@ -62,6 +62,12 @@ public final class TextReport {
                                 .map(ms -> String.format(Locale.ROOT, "%,.0f", ms))
                                 .toList())));
         lines.addAll(kernelCountsTable(results));
+        if (!results.warmUps().isEmpty()) {
+            lines.add("");
+            lines.add(ColdAndWarm.formatRow(ColdAndWarm.HEADINGS));
+            ColdAndWarm.rows(results).forEach(row -> lines.add(ColdAndWarm.formatRow(row)));
+            lines.addAll(ColdAndWarm.notes(results));
+        }
         if (!results.trickles().isEmpty()) {
             lines.add("");
             lines.add(TrickleWindow.formatRow(TrickleWindow.HEADINGS));

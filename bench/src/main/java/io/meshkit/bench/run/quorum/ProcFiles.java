@@ -1,12 +1,14 @@
 package io.meshkit.bench.run.quorum;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Reads the CPU time, memory and I/O counters of processes from Linux's {@code /proc}, so that benchmarks can report
@@ -60,22 +62,41 @@ public final class ProcFiles {
     KernelCounts counts(long pid) {
         String process = Long.toString(pid);
         String io = readOrEmpty(process, "io");
-        long switches = 0;
-        try (DirectoryStream<Path> threads =
-                Files.newDirectoryStream(root.resolve(process).resolve("task"))) {
-            for (Path thread : threads) {
-                String status =
-                        readOrEmpty(process, "task", thread.getFileName().toString(), "status");
-                switches += parseField(status, "voluntary_ctxt_switches");
-            }
-        } catch (IOException | DirectoryIteratorException e) {
-            return KernelCounts.NONE;
-        }
+        long switches = threads(process).stream()
+                .mapToLong(
+                        thread -> parseField(readOrEmpty(process, "task", thread, "status"), "voluntary_ctxt_switches"))
+                .sum();
         // Counts read and write system calls (syscr, syscw) and the bytes passed to writes (wchar). The field
         // write_bytes would overstate them: it counts a whole page-cache block of up to 2 MiB for each small append to
         // a log.
         return new KernelCounts(
                 parseField(io, "syscr") + parseField(io, "syscw"), switches, parseField(io, "wchar"), 0);
+    }
+
+    /** Returns how long each JIT compiler thread of a JVM has run or has waited for a CPU, by thread id. */
+    Map<Long, Long> compilerNanosByThread(long pid) {
+        String process = Long.toString(pid);
+        Map<Long, Long> nanos = new HashMap<>();
+        for (String thread : threads(process)) {
+            // Linux cuts the names, such as "C2 CompilerThread0", to 15 characters.
+            if (readOrEmpty(process, "task", thread, "comm").contains(" CompilerThre")) {
+                String[] fields =
+                        readOrEmpty(process, "task", thread, "schedstat").split(" ");
+                if (fields.length > 2) {
+                    nanos.put(Long.valueOf(thread), Long.parseLong(fields[0]) + Long.parseLong(fields[1]));
+                }
+            }
+        }
+        return nanos;
+    }
+
+    /** Returns the ids of a process's threads, or an empty list if it has exited. */
+    private List<String> threads(String process) {
+        try (Stream<Path> threads = Files.list(root.resolve(process).resolve("task"))) {
+            return threads.map(thread -> thread.getFileName().toString()).toList();
+        } catch (IOException | UncheckedIOException e) {
+            return List.of();
+        }
     }
 
     /** Returns the TCP segments and UDP datagrams sent in this network namespace. Linux has no count per process. */

@@ -20,6 +20,7 @@ class BenchmarkPlanTest {
                 Duration.ZERO,
                 Duration.ofSeconds(1),
                 0,
+                Duration.ZERO,
                 2,
                 10,
                 1024,

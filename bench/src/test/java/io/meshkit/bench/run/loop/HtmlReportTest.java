@@ -26,6 +26,7 @@ class HtmlReportTest {
                     Duration.ofSeconds(3),
                     Duration.ofSeconds(10),
                     3,
+                    Duration.ZERO,
                     2,
                     10_000,
                     1024,

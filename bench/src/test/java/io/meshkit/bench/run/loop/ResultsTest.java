@@ -26,6 +26,7 @@ class ResultsTest {
             Duration.ofSeconds(3),
             Duration.ofSeconds(10),
             1,
+            Duration.ZERO,
             3,
             10_000,
             1024,
@@ -71,6 +72,7 @@ class ResultsTest {
                         "systems",
                         "times",
                         "warmups",
+                        "untilWarm",
                         "trickles",
                         "fleet",
                         "conditions");

@@ -38,6 +38,7 @@ class RunnerTest {
             Duration.ZERO,
             Duration.ofMillis(20),
             2,
+            Duration.ZERO,
             1,
             2,
             100,
@@ -84,6 +85,31 @@ class RunnerTest {
         Sample afterElection = Objects.requireNonNull(runner.measure(target, puts, 2));
         assertThat(afterElection.stats().errors()).isEmpty();
         assertThat(nodeA.records).isNotEmpty();
+    }
+
+    @Test
+    void run_untilWarm_stopsAtTheTimeLimit_andKeepsTheColdRound() throws Exception {
+        BenchmarkPlan untilWarm = new BenchmarkPlan(
+                List.of(Workload.PUT),
+                List.of(1),
+                List.of(),
+                Duration.ZERO,
+                Duration.ofMillis(20),
+                0,
+                Duration.ofMillis(1),
+                1,
+                2,
+                100,
+                1);
+        Results results = new Results(untilWarm, Machine.current("", List.of()), null, Instant.EPOCH);
+        Target target =
+                new Target("map", new MapDriver(), new LocalNodes(root, List.of(), ProcFiles.ofThisMachine()), true);
+
+        new Runner(untilWarm, List.of(target), new Progress(new PrintWriter(new StringWriter())))
+                .run(results, root.resolve("bench.json"));
+
+        assertThat(ColdAndWarm.rows(results)).hasSize(1);
+        assertThat(TextReport.format(results)).containsPattern("map had NOT settled after \\d+ s \\(2 rounds\\)");
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,18 @@ class ProcFilesTest {
                 "Ip: OutRequests\nIp: 9\nTcp: InSegs OutSegs\nTcp: 7 100\nUdp: OutDatagrams NoPorts\nUdp: 20 5\n");
         Files.writeString(net.resolve("snmp6"), "Udp6InDatagrams   \t8\nUdp6OutDatagrams  \t3\n");
         assertThat(new ProcFiles(root).sentPackets()).isEqualTo(123);
+    }
+
+    @Test
+    void compilerNanos_includeTheWaitForACpu_andNoOtherThread() throws IOException {
+        for (Map.Entry<String, String> name : Map.of("1", "java", "2", "C1 CompilerThre", "3", "C2 CompilerThre")
+                .entrySet()) {
+            Path thread =
+                    Files.createDirectories(root.resolve("1").resolve("task").resolve(name.getKey()));
+            Files.writeString(thread.resolve("comm"), name.getValue() + "\n");
+            Files.writeString(thread.resolve("schedstat"), "500 " + name.getKey() + " 9\n");
+        }
+        assertThat(new ProcFiles(root).compilerNanosByThread(1)).isEqualTo(Map.of(2L, 502L, 3L, 503L));
     }
 
     @Test
