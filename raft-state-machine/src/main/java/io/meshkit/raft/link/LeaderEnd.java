@@ -100,7 +100,9 @@ final class LeaderEnd extends LinkEnd {
     NetworkDelays delays() {
         long roundTripNanos = roundTrip.nanos();
         return new NetworkDelays(
-                roundTripNanos, Math.max(0, pendingAppendNanos().orElse(0) - roundTripNanos));
+                roundTripNanos,
+                pendingAppends.acknowledgementNanos(),
+                Math.max(0, pendingAppendNanos().orElse(0) - roundTripNanos));
     }
 
     /** Sends any new entries, and a new commit index unless the next append is likely to carry it soon. */

@@ -1,5 +1,6 @@
 package io.meshkit.raft.link;
 
+import io.meshkit.raft.pacing.TypicalDuration;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.OptionalLong;
@@ -21,16 +22,18 @@ final class PendingAppends {
     /** A sender hears nothing until a whole append has arrived, so it must assume a speed, which is 1 Mbit/s. */
     private static final long SENDING_NANOS_PER_BYTE = 8_000;
 
-    private record Append(long sentNanos, int bytes, Timekeeper.Context timer) {}
+    private record Append(long sentNanos, int bytes, boolean hasEntries, Timekeeper.Context timer) {}
 
     private final SequencedMap<Long, Append> byCallId = new LinkedHashMap<>();
+    private final TypicalDuration acknowledgement = new TypicalDuration();
     private long bytes;
     private volatile @Nullable Append oldest;
     private volatile boolean full;
     private volatile long lastReplyNanos = System.nanoTime();
 
     void add(AppendEntriesRequestProto request, Timekeeper.Context timer) {
-        Append append = new Append(System.nanoTime(), request.getSerializedSize(), timer);
+        Append append =
+                new Append(System.nanoTime(), request.getSerializedSize(), request.getEntriesCount() > 0, timer);
         byCallId.put(request.getServerRequest().getCallId(), append);
         bytes += append.bytes();
         publish();
@@ -43,6 +46,9 @@ final class PendingAppends {
         }
         append.timer().stop();
         lastReplyNanos = System.nanoTime();
+        if (append.hasEntries()) {
+            acknowledgement.record(lastReplyNanos - append.sentNanos());
+        }
         bytes -= append.bytes();
         publish();
     }
@@ -53,6 +59,11 @@ final class PendingAppends {
 
     boolean isFull() {
         return full;
+    }
+
+    /** Returns how long the reply to an append with entries typically takes. */
+    long acknowledgementNanos() {
+        return acknowledgement.nanos();
     }
 
     /** Returns how long the oldest append has waited; empty if there is none. */

@@ -1,6 +1,5 @@
 package io.meshkit.raft.pacing;
 
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -11,11 +10,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Overlaps batches as far as they wait for the network, but not where they wait for a CPU or a disk.
+ * Overlaps batches (log entries or read rounds) if they spend much of their time on the network.
  *
- * <p>The cost of a batch is its typical duration minus the round-trip time. The next batch may start that long after
- * the previous one, so that it does not queue behind it. If batches queue nevertheless, their duration grows, and so
- * they become fewer and larger.
+ * <p>Besides the network, a log entry passes two stages: a follower stores it, and the leader appends and applies it.
+ * The stages work on different entries at the same time. The next batch may therefore start after the time that the
+ * slower stage takes, without queueing behind the previous one. If batches queue nevertheless, their duration grows,
+ * and so they become fewer and larger. {@link Pacer} says which lock guards this class.
  */
 public final class AdaptivePacer implements Pacer {
     /** More batches in flight would shorten the average wait by less than 1/32 of a batch's duration. */
@@ -24,20 +24,15 @@ public final class AdaptivePacer implements Pacer {
     /** Timers are not precise enough for shorter intervals. */
     private static final long INTERVAL_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Batches overlap only if that shortens the interval between them to this fraction of their duration. */
+    /** Batches overlap only if they spend at most this fraction of their duration off the network. */
     private static final double OVERLAP_THRESHOLD = 0.75;
 
-    /** The typical duration is the median of this many, so that one pause or lost packet does not change it. */
-    private static final int SAMPLES = 9;
-
+    private final TypicalDuration typicalDuration = new TypicalDuration();
     private final RoundTripTime shortestDuration = new RoundTripTime();
     private final @Nullable Supplier<NetworkDelays> network;
     private final LongSupplier nanoTime;
     private final LongFunction<Executor> afterNanos;
-    private final long[] durations = new long[SAMPLES];
     private final AtomicBoolean retryScheduled = new AtomicBoolean();
-    private volatile long typicalNanos;
-    private int nextSample;
     private long lastStartNanos;
 
     AdaptivePacer(@Nullable Supplier<NetworkDelays> network, LongSupplier nanoTime, LongFunction<Executor> afterNanos) {
@@ -86,23 +81,26 @@ public final class AdaptivePacer implements Pacer {
     @Override
     public void recordDuration(long nanos) {
         shortestDuration.record(nanos, nanoTime.getAsLong());
-        durations[nextSample] = nanos;
-        nextSample = (nextSample + 1) % SAMPLES;
-        long[] sorted = durations.clone();
-        Arrays.sort(sorted);
-        typicalNanos = sorted[SAMPLES / 2];
+        typicalDuration.record(nanos);
     }
 
     private long intervalNanos() {
-        NetworkDelays delays = network == null ? new NetworkDelays(shortestDuration.nanos(), 0) : network.get();
-        long durationNanos = typicalNanos;
+        NetworkDelays delays = network == null ? new NetworkDelays(shortestDuration.nanos(), 0, 0) : network.get();
+        long durationNanos = typicalDuration.nanos();
+        long workNanos = durationNanos - delays.roundTripNanos();
+        if (workNanos > OVERLAP_THRESHOLD * durationNanos) {
+            // The CPU or the disk is the limit, and larger batches cost less for each command.
+            return durationNanos;
+        }
+        long followerNanos = Math.max(0, delays.acknowledgementNanos() - delays.roundTripNanos());
+        long slowerStageNanos = Math.max(followerNanos, workNanos - followerNanos);
         // A follower outside the fastest majority may have two entries waiting before it slows down the others.
-        long costNanos = Math.max(durationNanos - delays.roundTripNanos(), delays.backlogNanos() / 2);
+        long costNanos = Math.max(slowerStageNanos, delays.backlogNanos() / 2);
         return Math.max(costNanos, Math.max(Math.ceilDiv(durationNanos, IN_FLIGHT_MAX), INTERVAL_MIN_NANOS));
     }
 
     private int limitFor(long intervalNanos) {
-        long durationNanos = typicalNanos;
+        long durationNanos = typicalDuration.nanos();
         return intervalNanos > OVERLAP_THRESHOLD * durationNanos ? 1 : (int) Math.ceilDiv(durationNanos, intervalNanos);
     }
 

@@ -9,31 +9,41 @@ public final class MajorityDelays {
     /** The shortest round trips in ascending order, one for each follower that a majority needs. */
     private final long[] roundTripNanos;
 
+    /** The same for the acknowledgements. */
+    private final long[] acknowledgementNanos;
+
     private long backlogNanos;
 
     /** Starts without followers. The number of voters includes the leader. */
     public MajorityDelays(int voterCount) {
         roundTripNanos = new long[voterCount / 2];
         Arrays.fill(roundTripNanos, UNKNOWN);
+        acknowledgementNanos = roundTripNanos.clone();
     }
 
     /** Adds a follower. Only the backlog counts if it has no vote. */
     public void add(NetworkDelays follower, boolean isVoter) {
         backlogNanos = Math.max(backlogNanos, follower.backlogNanos());
-        if (!isVoter) {
-            return;
+        if (isVoter) {
+            keepShortest(roundTripNanos, follower.roundTripNanos());
+            keepShortest(acknowledgementNanos, follower.acknowledgementNanos());
         }
-        long toInsert = follower.roundTripNanos();
-        for (int i = 0; i < roundTripNanos.length; i++) {
-            long kept = roundTripNanos[i];
-            roundTripNanos[i] = Math.min(kept, toInsert);
+    }
+
+    private static void keepShortest(long[] shortestNanos, long nanos) {
+        long toInsert = nanos;
+        for (int i = 0; i < shortestNanos.length; i++) {
+            long kept = shortestNanos[i];
+            shortestNanos[i] = Math.min(kept, toInsert);
             toInsert = Math.max(kept, toInsert);
         }
     }
 
     /** Returns {@link NetworkDelays#NONE} if the leader is the only voter, or too few voters were added. */
     public NetworkDelays result() {
-        long majorityNanos = roundTripNanos.length == 0 ? UNKNOWN : roundTripNanos[roundTripNanos.length - 1];
-        return majorityNanos == UNKNOWN ? NetworkDelays.NONE : new NetworkDelays(majorityNanos, backlogNanos);
+        int last = roundTripNanos.length - 1;
+        return last < 0 || roundTripNanos[last] == UNKNOWN
+                ? NetworkDelays.NONE
+                : new NetworkDelays(roundTripNanos[last], acknowledgementNanos[last], backlogNanos);
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Simulates a call every millisecond, a network, and a disk that syncs one batch at a time. */
+/** Simulates a call every millisecond, a network, a disk that syncs one batch at a time, and a thread that applies them. */
 class AdaptivePacerTest {
     private static final long MS = 1_000_000;
 
@@ -25,10 +25,14 @@ class AdaptivePacerTest {
     private long roundTrip = 40 * MS;
     private long sync = MS;
     private long backlog;
+    private long apply;
     private long diskFreeAt;
+    private long applierFreeAt;
+    private long acknowledgement;
     private int inFlight;
     private int inFlightMax;
-    private Pacer pacer = new AdaptivePacer(() -> new NetworkDelays(roundTrip, backlog), () -> now, this::after);
+    private Pacer pacer =
+            new AdaptivePacer(() -> new NetworkDelays(roundTrip, acknowledgement, backlog), () -> now, this::after);
 
     private Executor after(long nanos) {
         return action -> events.add(new Event(now + nanos, action));
@@ -47,8 +51,11 @@ class AdaptivePacerTest {
         waitingSince.clear();
         inFlightMax = Math.max(inFlightMax, ++inFlight);
         diskFreeAt = Math.max(diskFreeAt, now) + sync;
-        long duration = diskFreeAt + roundTrip - now;
+        long untilAcknowledged = diskFreeAt + roundTrip - now;
+        applierFreeAt = Math.max(applierFreeAt, now + untilAcknowledged) + apply;
+        long duration = applierFreeAt - now;
         after(duration).execute(() -> {
+            acknowledgement = untilAcknowledged;
             inFlight--;
             pacer.recordDuration(duration);
             batch.forEach(since -> latencies.accept(now - since));
@@ -79,6 +86,16 @@ class AdaptivePacerTest {
     void slowNetwork_callsWaitForOneRoundTripOnly(long roundTripMs, long syncMs, long averageMaxMs) {
         roundTrip = roundTripMs * MS;
         sync = syncMs * MS;
+        adaptAndRun();
+        assertThat(latencies.getAverage() / MS).isLessThan(averageMaxMs);
+    }
+
+    /** A call waits for half an interval on average, and the interval is the time of the slower stage. */
+    @ParameterizedTest
+    @CsvSource({"10, 10, 66", "16, 8, 73", "8, 16, 73"})
+    void storingAndApplying_overlap(long syncMs, long applyMs, long averageMaxMs) {
+        sync = syncMs * MS;
+        apply = applyMs * MS;
         adaptAndRun();
         assertThat(latencies.getAverage() / MS).isLessThan(averageMaxMs);
     }
