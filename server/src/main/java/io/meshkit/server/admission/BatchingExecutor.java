@@ -7,7 +7,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,57 +17,34 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe. It takes no lock, because a virtual thread that holds one can wait long for the CPU.
  */
 final class BatchingExecutor implements Executor {
-    /** The longest time for which a task is held back. */
-    static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    /** Tasks are batched once this many arrive in one window. */
-    static final int BATCHING_THRESHOLD = 8;
-
     /** The maximum batch size. A larger batch would save little more, and would delay other calls. */
     static final int TASKS_MAX = 64;
 
     private final Executor delegate;
     private final Executor delayedExecutor;
-    private final LongSupplier nanoTime;
+    private final ArrivalRate arrivals;
 
     private final Queue<Runnable> pendingTasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pendingCount = new AtomicInteger();
     private final AtomicBoolean releaseScheduled = new AtomicBoolean();
-    private final AtomicReference<Window> window;
-
-    /** Counts the tasks that have arrived in the current window and in the one before it. */
-    private record Window(long startNanos, int tasks, int previousWindowTasks) {
-        Window withTaskAt(long nowNanos) {
-            long windowsPassed = (nowNanos - startNanos) / WINDOW_NANOS;
-            return windowsPassed <= 0
-                    ? new Window(startNanos, tasks + 1, previousWindowTasks)
-                    : new Window(nowNanos, 1, windowsPassed == 1 ? tasks : 0);
-        }
-
-        boolean isBusy() {
-            return Math.max(tasks, previousWindowTasks) >= BATCHING_THRESHOLD;
-        }
-    }
 
     /** @param delegate runs the tasks; its {@code execute} must not block */
     BatchingExecutor(Executor delegate) {
         this(
                 delegate,
-                CompletableFuture.delayedExecutor(WINDOW_NANOS, TimeUnit.NANOSECONDS, Runnable::run),
+                CompletableFuture.delayedExecutor(ArrivalRate.WINDOW_NANOS, TimeUnit.NANOSECONDS, Runnable::run),
                 System::nanoTime);
     }
 
     BatchingExecutor(Executor delegate, Executor delayedExecutor, LongSupplier nanoTime) {
         this.delegate = delegate;
         this.delayedExecutor = delayedExecutor;
-        this.nanoTime = nanoTime;
-        this.window = new AtomicReference<>(new Window(nanoTime.getAsLong(), 0, 0));
+        this.arrivals = new ArrivalRate(nanoTime);
     }
 
     @Override
     public void execute(Runnable task) {
-        long now = nanoTime.getAsLong();
-        if (!window.updateAndGet(current -> current.withTaskAt(now)).isBusy()) {
+        if (!arrivals.countCall()) {
             delegate.execute(task);
             return;
         }

@@ -3,6 +3,7 @@ package io.meshkit.server.leases;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.admission.ArrivalRate;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.KeepAliveResponse;
@@ -16,13 +17,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
  * Batches the lease keep-alives of many callers into one call to the Raft leader, so that they share its read barrier
- * (the check that it is still the leader). The first keep-alive of a batch waits briefly for others.
+ * (the check that it is still the leader). While many arrive, the first keep-alive of a batch waits briefly for others.
  *
  * <p>The leader renews most leases in memory, but some need a write to the Raft log, which is slow on a busy quorum.
  * Those go in a separate batch, because otherwise they would delay the fast renewals until these were overdue and
@@ -52,6 +54,7 @@ final class KeepAliveBatches {
     private final UnaryOperator<Set<Long>> slowLeaseFilter;
     private final Executor sendExecutor;
     private final Executor delayedExecutor;
+    private final BooleanSupplier areFrequent;
     private List<Batch> pendingBatches = new ArrayList<>();
 
     /** @param slowLeaseFilter selects the leases that are expected to be renewed through the log */
@@ -61,22 +64,27 @@ final class KeepAliveBatches {
                 sender,
                 slowLeaseFilter,
                 Thread::startVirtualThread,
-                CompletableFuture.delayedExecutor(LINGER_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread));
+                CompletableFuture.delayedExecutor(LINGER_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread),
+                new ArrivalRate(System::nanoTime)::countCall);
     }
 
+    /** @param areFrequent is called once for each keep-alive */
     KeepAliveBatches(
             BatchSender sender,
             UnaryOperator<Set<Long>> slowLeaseFilter,
             Executor sendExecutor,
-            Executor delayedExecutor) {
+            Executor delayedExecutor,
+            BooleanSupplier areFrequent) {
         this.slowLeaseFilter = slowLeaseFilter;
         this.sender = sender;
         this.sendExecutor = sendExecutor;
         this.delayedExecutor = delayedExecutor;
+        this.areFrequent = areFrequent;
     }
 
     CompletableFuture<KeepAliveResponse> keepAlive(NodeId leader, KeepAliveRequest request, long timeoutMs) {
         Caller caller = new Caller(request, timeoutMs, new CompletableFuture<>());
+        Executor executor = areFrequent.getAsBoolean() ? delayedExecutor : sendExecutor;
         boolean isFirst;
         synchronized (this) {
             isFirst = pendingBatches.isEmpty();
@@ -91,7 +99,7 @@ final class KeepAliveBatches {
             lastBatch.callers().add(caller);
         }
         if (isFirst) {
-            delayedExecutor.execute(this::sendPending);
+            executor.execute(this::sendPending);
         }
         return caller.future();
     }

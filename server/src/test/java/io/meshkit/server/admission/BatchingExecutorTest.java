@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BatchingExecutorTest {
-    private static final int RARE = BatchingExecutor.BATCHING_THRESHOLD - 1;
+    private static final int RARE = ArrivalRate.THRESHOLD - 1;
 
     private final Queue<Runnable> timers = new ConcurrentLinkedQueue<>();
     private final AtomicLong nowNanos = new AtomicLong();
@@ -27,7 +27,7 @@ class BatchingExecutorTest {
     }
 
     private void endWindow() {
-        nowNanos.addAndGet(BatchingExecutor.WINDOW_NANOS);
+        nowNanos.addAndGet(ArrivalRate.WINDOW_NANOS);
         for (Runnable timer = timers.poll(); timer != null; timer = timers.poll()) {
             timer.run();
         }

@@ -27,8 +27,9 @@ class KeepAliveBatchesTest {
 
     private final List<List<Long>> sent = new ArrayList<>();
     private final Queue<Runnable> pauses = new ArrayDeque<>();
+    private boolean areFrequent = true;
     private final KeepAliveBatches batches =
-            new KeepAliveBatches(this::answer, this::slowAmong, Runnable::run, pauses::add);
+            new KeepAliveBatches(this::answer, this::slowAmong, Runnable::run, pauses::add, () -> areFrequent);
 
     private Set<Long> slowAmong(Set<Long> ids) {
         if (ids.contains(UNREADABLE)) {
@@ -80,6 +81,15 @@ class KeepAliveBatchesTest {
         pauses.remove().run();
         assertThat(later).isCompletedWithValue(List.of(1L));
         assertThat(sent).containsExactly(List.of(3L, 1L, 2L), List.of(1L));
+    }
+
+    @Test
+    void rareKeepAlives_doNotWait_evenWhileAnotherIsInFlight() {
+        areFrequent = false;
+
+        assertThat(keepAlive(LEADER, SILENT)).isNotDone();
+        assertThat(keepAlive(LEADER, 1)).isCompletedWithValue(List.of(1L));
+        assertThat(pauses).isEmpty();
     }
 
     @Test
