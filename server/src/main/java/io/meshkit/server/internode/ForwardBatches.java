@@ -18,10 +18,10 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Batches the commands that a follower forwards to the Raft leader into one RPC. It handles only commands that may
- * linger, that is, wait briefly to share a log entry with others. A command spends up to a third of its linger time
- * here and the rest on the leader, where the batches of all followers are combined. Batches are sent independently of
- * each other. Thread-safe.
+ * Batches the commands that a follower forwards to the Raft leader into one RPC. A batch takes the commands that
+ * arrive until a thread is free to send it, so it grows with the load. Some commands may also linger, that is, wait
+ * briefly to share a log entry with others. They spend up to a third of that time here and the rest on the leader, where
+ * the batches of all followers are combined. Batches are sent independently of each other. Thread-safe.
  */
 final class ForwardBatches {
     /** The maximum number of commands in a batch. Larger batches would save little. */

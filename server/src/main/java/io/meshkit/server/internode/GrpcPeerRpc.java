@@ -38,6 +38,7 @@ import io.meshkit.server.members.MemberCalls;
 import io.meshkit.server.rpc.LeadershipTransfer;
 import io.meshkit.server.rpc.leader.LeaderCalls;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -54,6 +55,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
@@ -69,6 +71,7 @@ public final class GrpcPeerRpc
     private final MemberChannels channels;
     private final LongSupplier freeBytesMin;
     private final ForwardBatches batches = new ForwardBatches(this::forwardBatch);
+    private final AtomicInteger forwardsInFlight = new AtomicInteger();
 
     public GrpcPeerRpc(MemberChannels channels) {
         this(channels, () -> 0);
@@ -129,11 +132,20 @@ public final class GrpcPeerRpc
     @Override
     public CompletableFuture<CommandOutcome> forward(
             NodeId leader, Command command, long term, long timeoutMs, long lingerMs) {
-        // lingerMs is how long the command may wait for others to share a batch. A leader that is too old for batches
-        // gets it singly.
-        if (lingerMs == 0 || command.getSerializedSize() > ForwardBatches.COMMAND_BYTES_MAX) {
-            return forward(leader, command, term, timeoutMs);
-        }
+        // A lone command saves the hand-over to the thread that sends batches. A batch cannot carry several traces.
+        boolean isAlone = forwardsInFlight.getAndIncrement() == 0;
+        boolean isTraced = !CallTrace.current().id().isEmpty();
+        boolean isBatched = command.getSerializedSize() <= ForwardBatches.COMMAND_BYTES_MAX
+                && (lingerMs > 0 || !(isAlone || isTraced));
+        CompletableFuture<CommandOutcome> outcome = isBatched
+                ? forwardInBatch(leader, command, term, timeoutMs, lingerMs)
+                : forward(leader, command, term, timeoutMs);
+        return outcome.whenComplete((result, failure) -> forwardsInFlight.decrementAndGet());
+    }
+
+    /** A leader that is too old for batches gets the command singly. */
+    private CompletableFuture<CommandOutcome> forwardInBatch(
+            NodeId leader, Command command, long term, long timeoutMs, long lingerMs) {
         Deadline deadline = Deadline.inMs(timeoutMs);
         return batches.forward(leader, command, term, timeoutMs, lingerMs)
                 .exceptionallyCompose(failure -> isUnimplemented(failure)

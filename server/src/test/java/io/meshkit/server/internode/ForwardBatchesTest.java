@@ -67,6 +67,16 @@ class ForwardBatchesTest {
     }
 
     @Test
+    void commandsThatMayNotLinger_shareACall_withoutWaiting() {
+        forward(LEADER, 1, 5_000, 0);
+        forward(LEADER, 1, 5_000, 0);
+
+        pass(0);
+
+        assertThat(sent).extracting(each -> each.request().getItemsCount()).containsExactly(2);
+    }
+
+    @Test
     void commandWithAShorterLinger_hasTheBatchSentEarlier_andOnlyOnce() {
         forward(LEADER, 1, 5_000, 300);
         forward(LEADER, 1, 5_000, 30);

@@ -16,6 +16,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.internal.v1.ForwardBatchRequest;
+import io.meshkit.internal.v1.ForwardBatchResponse;
 import io.meshkit.internal.v1.ForwardRequest;
 import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.Incarnations;
@@ -161,6 +163,36 @@ class PeerCallsTest {
             assertThat(get(others.get(i)).getRevision()).isEqualTo(i + 1);
         }
         assertThat(replica.lastLingerMs).isPositive();
+    }
+
+    @Test
+    void forward_whileAnotherIsInFlight_usesABatch() throws Exception {
+        CompletableFuture<ForwardRequest> single = new CompletableFuture<>();
+        CompletableFuture<ForwardBatchRequest> batch = new CompletableFuture<>();
+        server.close();
+        startServer(new NodeServiceGrpc.NodeServiceImplBase() {
+            @Override
+            public void forward(ForwardRequest request, StreamObserver<CommandOutcome> observer) {
+                single.complete(request);
+            }
+
+            @Override
+            public void forwardBatch(ForwardBatchRequest request, StreamObserver<ForwardBatchResponse> observer) {
+                batch.complete(request);
+            }
+        });
+
+        var unusedFirst = calls.forward(SERVER, Peers.register("p1"), 1, 10_000, 0);
+        var unusedSecond = calls.forward(SERVER, Peers.register("p2"), 1, 10_000, 0);
+
+        assertThat(get(single).getCommand().getRegisterPeer().getPeer().getId()).isEqualTo("p1");
+        assertThat(get(batch)
+                        .getItems(0)
+                        .getCommand()
+                        .getRegisterPeer()
+                        .getPeer()
+                        .getId())
+                .isEqualTo("p2");
     }
 
     @Test
