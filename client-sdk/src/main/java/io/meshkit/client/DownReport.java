@@ -87,9 +87,7 @@ public final class DownReport {
         }
         RegisterPeerRequest request = RegisterPeerRequest.newBuilder()
                 .setPeer(
-                        storedPeer == null
-                                ? description
-                                : ServiceRegistration.withLabelsOf(storedPeer.getMeta(), description))
+                        storedPeer == null ? description : RecordRepair.withLabelsOf(storedPeer.getMeta(), description))
                 .setReplace(true)
                 .setDown(downReason)
                 .setOptions(options)

@@ -20,7 +20,6 @@ import io.meshkit.v1.PeerHealth;
 import io.meshkit.v1.PeerLease;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerStatus;
-import io.meshkit.v1.RecordMeta;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Registers this process as a peer (a service instance), and renews its lease in the background until it is closed. If
  * the lease is lost, it registers again as soon as the registry is available. The <em>description</em> is the
- * {@link Peer} that the application supplies: its id, role, endpoints and labels.
+ * {@link Peer} that the application supplies: its id, role, endpoints and labels. If another client changes it in the
+ * registry, the registration restores it within one TTL, and at most 15 seconds.
  *
  * <p>A peer id belongs to one process. When another process registers under the same id, as in a rolling update, this
  * registration reports that it was replaced and stops its keep-alives. Closing it then does not affect the other
@@ -108,6 +109,9 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
 
         /** Another process has registered under the peer id and replaced this one. */
         default void replaced(Peer replacement) {}
+
+        /** Another client changed the peer's record, and it was restored. The text lists the fields, for a log. */
+        default void repaired(String change) {}
 
         /** Registration failed. If {@code last} is true, it is not retried until the description is corrected. */
         default void failed(RegistryException cause, boolean last) {}
@@ -280,15 +284,18 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
         long sentNanos = client.clock().getAsLong();
         Peer record = call.apply(peerWithHealth).getPeer();
         long id = record.getLease().getId();
+        Supervision leaseSupervision = supervision.part();
         LeaseHandle newLease = client.leaseKeeper()
                 .startRenewing(
                         id,
                         ttl,
                         sentNanos,
                         reason -> serialExecutor.execute(() -> lost(record.getLease(), reason)),
-                        supervision.part());
+                        leaseSupervision);
         if (transitionTo(State.REGISTERED, newLease)) {
             notifyListener(() -> listener.registered(record));
+            Consumer<String> onRepaired = change -> notifyListener(() -> listener.repaired(change));
+            new RecordRepair(client, leaseSupervision, description, id, ttl, onRepaired).scheduleCheck();
         } else {
             deregister(newLease, CLOSE_TIMEOUT);
         }
@@ -320,18 +327,7 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
         MutationOptions options = STARTED.toBuilder()
                 .setIfMatch("\"" + existing.getMeta().getModRevision() + "\"")
                 .build();
-        return client.peers().register(withLabelsOf(existing.getMeta(), description), ttl, options);
-    }
-
-    static Peer withLabelsOf(RecordMeta existing, Peer description) {
-        RecordMeta meta = description.getMeta();
-        return description.toBuilder()
-                .setMeta(RecordMeta.newBuilder()
-                        .putAllLabels(existing.getLabelsMap())
-                        .putAllLabels(meta.getLabelsMap())
-                        .putAllAnnotations(existing.getAnnotationsMap())
-                        .putAllAnnotations(meta.getAnnotationsMap()))
-                .build();
+        return client.peers().register(RecordRepair.withLabelsOf(existing.getMeta(), description), ttl, options);
     }
 
     /** Handles the loss of a lease, unless it is not the current one. */

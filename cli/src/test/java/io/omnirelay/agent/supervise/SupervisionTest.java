@@ -113,6 +113,26 @@ class SupervisionTest {
     }
 
     @Test
+    void run_repairsItsRecord_andKeepsWhatOperatorsHaveAdded() throws Exception {
+        ServiceRun run = serviceRun("repair", "command:true", Duration.ZERO, NEVER);
+        Future<Integer> exit = background(() -> run.run(shell("exec sleep 600")));
+        awaitLog("registered as web");
+        Peer registered = peer("repair");
+
+        operator.peers().cordon("repair");
+        admin.ok("mesh peers update repair --endpoint http=127.0.0.1:1 --label ticket=7".split(" "));
+        awaitLog("repaired the registration, which differed in endpoints");
+
+        Peer repaired = peer("repair");
+        assertThat(repaired.getEndpointsList()).isEqualTo(registered.getEndpointsList());
+        assertThat(repaired.getLease()).isEqualTo(registered.getLease());
+        assertThat(repaired.getAdminState()).isEqualTo(PeerAdminState.PEER_ADMIN_STATE_CORDONED);
+        assertThat(repaired.getMeta().getLabelsMap()).containsEntry("ticket", "7");
+        run.signal("TERM");
+        assertThat(exit.get()).isEqualTo(143);
+    }
+
+    @Test
     void run_drainsBeforeItStopsTheCommand_andForwardsOtherSignals() throws Exception {
         ServiceRun run = serviceRun("drain", "command:test -e '" + file("ready") + "'", NEVER, NEVER);
         Future<Integer> exit = background(() -> run.run(

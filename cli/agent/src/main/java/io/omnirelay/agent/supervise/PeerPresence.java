@@ -187,6 +187,11 @@ final class PeerPresence {
         }
 
         @Override
+        public void repaired(String change) {
+            report("repaired the registration, which differed in " + change);
+        }
+
+        @Override
         public void failed(RegistryException cause, boolean isFinal) {
             if (cause.code() != lastFailure) {
                 report("failed to register, so clients may not discover this service"
