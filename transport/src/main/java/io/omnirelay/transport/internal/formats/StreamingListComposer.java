@@ -4,6 +4,7 @@ import java.io.Reader;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
@@ -39,6 +40,14 @@ final class StreamingListComposer extends Composer {
         super(new ParserImpl(new StreamReader(text), options), new Resolver(), options);
         this.streamedLists = streamedLists;
         this.sink = sink;
+    }
+
+    /** Passes each document to the consumer, after its streamed items have gone to the sink. */
+    void forEachDocument(Consumer<Node> documents) {
+        while (checkNode()) {
+            root = null;
+            documents.accept(getNode());
+        }
     }
 
     @Override

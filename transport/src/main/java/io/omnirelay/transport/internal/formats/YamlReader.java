@@ -4,6 +4,7 @@ import io.omnirelay.transport.internal.formats.TextLimits.ExceededException;
 import java.io.StringReader;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -82,9 +83,20 @@ public final class YamlReader {
      * @param sink receives the list's name and each item
      */
     public static @Nullable Node stream(LineLimitingReader text, Set<String> lists, BiConsumer<String, Node> sink) {
+        return streamingComposer(text, lists, sink).getSingleNode();
+    }
+
+    /** Like {@link #stream}, for any number of documents. Each goes to {@code documents} after its items. */
+    public static void streamDocuments(
+            LineLimitingReader text, Set<String> lists, BiConsumer<String, Node> sink, Consumer<Node> documents) {
+        streamingComposer(text, lists, sink).forEachDocument(documents);
+    }
+
+    private static StreamingListComposer streamingComposer(
+            LineLimitingReader text, Set<String> lists, BiConsumer<String, Node> sink) {
         LoaderOptions options = options(STREAM_ALIASES_MAX);
         options.setCodePointLimit(Integer.MAX_VALUE);
-        return new StreamingListComposer(text, options, lists, sink).getSingleNode();
+        return new StreamingListComposer(text, options, lists, sink);
     }
 
     private static LoaderOptions options(int aliasesMax) {
