@@ -47,7 +47,7 @@ public final class Cli {
     }
 
     /** As if a pipe delivered these bytes. */
-    Cli reading(byte[] bytes) {
+    public Cli reading(byte[] bytes) {
         input = bytes.clone();
         return this;
     }

@@ -9,6 +9,7 @@ import io.meshkit.v1.GetBindingRequest;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.Region;
+import io.meshkit.v1.RevokeAccessRequest;
 import java.util.List;
 
 /**
@@ -23,7 +24,8 @@ final class BindingAdapter extends RecordAdapter {
                 "binding",
                 GrantAccessRequest.getDefaultInstance(),
                 GetBindingRequest.getDefaultInstance(),
-                ListBindingsRequest.getDefaultInstance());
+                ListBindingsRequest.getDefaultInstance(),
+                RevokeAccessRequest.getDefaultInstance());
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.meshkit.domain.clusters.ClusterTransitions;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.CreateClusterRequest;
+import io.meshkit.v1.DeleteClusterRequest;
 import io.meshkit.v1.GetClusterRequest;
 import io.meshkit.v1.ListClustersRequest;
 import io.meshkit.v1.UpdateClusterRequest;
@@ -31,7 +32,8 @@ final class ClusterAdapter extends RecordAdapter {
                 "cluster",
                 CreateClusterRequest.getDefaultInstance(),
                 GetClusterRequest.getDefaultInstance(),
-                ListClustersRequest.getDefaultInstance());
+                ListClustersRequest.getDefaultInstance(),
+                DeleteClusterRequest.getDefaultInstance());
     }
 
     @Override

@@ -6,10 +6,12 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.ListConfigRequest;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.RecordMeta;
 import java.util.List;
 import java.util.Set;
 
@@ -25,13 +27,16 @@ public final class ConfigAdapter extends RecordAdapter {
                 "config",
                 PutConfigRequest.getDefaultInstance(),
                 GetConfigRequest.getDefaultInstance(),
-                ListConfigRequest.getDefaultInstance());
+                ListConfigRequest.getDefaultInstance(),
+                DeleteConfigRequest.getDefaultInstance());
     }
 
     @Override
     public Message normalized(Message record, Message existing, Set<String> autoBalancedNamespaces) {
         // Fills in the registry's defaults: a text gets its default format, and no content becomes an empty object.
-        ConfigDocument.Builder config = ((ConfigDocument) record).toBuilder();
+        // No request can write a document's annotations, so they must not count as a change.
+        RecordMeta meta = meta(record).toBuilder().clearAnnotations().build();
+        ConfigDocument.Builder config = ((ConfigDocument) withMeta(record, meta)).toBuilder();
         return config.hasText()
                 ? config.setText(ConfigKind.withDefaultFormat(config.getText())).build()
                 : config.setDocument(config.getDocument()).build();

@@ -6,6 +6,7 @@ import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.peers.PeerTransition;
 import io.meshkit.v1.CordonPeerRequest;
+import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.LeavePeerRequest;
@@ -38,7 +39,8 @@ final class PeerAdapter extends RecordAdapter {
                 "peer",
                 RegisterPeerRequest.getDefaultInstance(),
                 GetPeerRequest.getDefaultInstance(),
-                ListPeersRequest.getDefaultInstance());
+                ListPeersRequest.getDefaultInstance(),
+                DeregisterPeerRequest.getDefaultInstance());
     }
 
     @Override
@@ -144,7 +146,8 @@ final class PeerAdapter extends RecordAdapter {
 
     @Override
     public List<Message> lateStateChanges(Message desired, Message existing) {
-        return lateStateChanges((Peer) desired, ((Peer) existing).getAdminState());
+        Peer peer = (Peer) existing;
+        return peer.getQuarantined() ? List.of() : lateStateChanges((Peer) desired, peer.getAdminState());
     }
 
     /** Returns the requests that quarantine, cordon or drain the peer, which are sent after all other changes. */

@@ -3,6 +3,7 @@ package io.omnirelay.cli.adapters;
 import com.google.protobuf.Message;
 import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 import io.meshkit.v1.ClusterChoice;
+import io.meshkit.v1.DeleteRebalancePolicyRequest;
 import io.meshkit.v1.GetRebalancePolicyRequest;
 import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
@@ -18,7 +19,8 @@ final class RebalancePolicyAdapter extends RecordAdapter {
                 "rebalance policy",
                 PutRebalancePolicyRequest.getDefaultInstance(),
                 GetRebalancePolicyRequest.getDefaultInstance(),
-                ListRebalancePoliciesRequest.getDefaultInstance());
+                ListRebalancePoliciesRequest.getDefaultInstance(),
+                DeleteRebalancePolicyRequest.getDefaultInstance());
     }
 
     /** A file without a choice of clusters keeps the stored one, as it does in the registry. */

@@ -26,9 +26,10 @@ public class RecordAdapter {
     private final Message putPrototype;
     private final Message getPrototype;
     private final Message listPrototype;
+    private final Message deletePrototype;
 
     /**
-     * Creates an adapter. The three prototypes are the empty requests that create, get and list records of the kind.
+     * Creates an adapter. The prototypes are the empty requests that create, get, list and delete records of the kind.
      */
     RecordAdapter(
             AbstractRecordKind<?> kind,
@@ -36,13 +37,15 @@ public class RecordAdapter {
             String noun,
             Message putPrototype,
             Message getPrototype,
-            Message listPrototype) {
+            Message listPrototype,
+            Message deletePrototype) {
         this.kind = kind;
         this.fileKey = fileKey;
         this.noun = noun;
         this.putPrototype = putPrototype;
         this.getPrototype = getPrototype;
         this.listPrototype = listPrototype;
+        this.deletePrototype = deletePrototype;
     }
 
     public final RecordKind<?> kind() {
@@ -72,12 +75,45 @@ public class RecordAdapter {
 
     /** Returns the request that fetches the registry's record with the same name. */
     public final Message getRequest(Message record) {
-        Message.Builder request = getPrototype.toBuilder();
+        return requestFor(getPrototype, record);
+    }
+
+    public final Message deleteRequest(Message record) {
+        return requestFor(deletePrototype, record);
+    }
+
+    private Message requestFor(Message requestPrototype, Message record) {
+        Message.Builder request = requestPrototype.toBuilder();
         for (FieldDescriptor field : nameFields()) {
             request.setField(
-                    getPrototype.getDescriptorForType().findFieldByName(field.getName()), record.getField(field));
+                    requestPrototype.getDescriptorForType().findFieldByName(field.getName()), record.getField(field));
         }
         return request.build();
+    }
+
+    /** Returns a record that has only this name, such as {@code orders/s-1} for a shard. */
+    public final Message recordNamed(String name) {
+        List<FieldDescriptor> fields = nameFields();
+        String[] parts = name.split("/", fields.size());
+        Message.Builder record = prototype().newBuilderForType();
+        for (int i = 0; i < parts.length; i++) {
+            record.setField(fields.get(i), parts[i]);
+        }
+        return record.build();
+    }
+
+    public static RecordMeta meta(Message record) {
+        return (RecordMeta) record.getField(record.getDescriptorForType().findFieldByName("meta"));
+    }
+
+    /** Replaces the metadata. Empty metadata is left unset, so that equal records compare as equal. */
+    static Message withMeta(Message record, RecordMeta meta) {
+        FieldDescriptor field = record.getDescriptorForType().findFieldByName("meta");
+        Message.Builder builder = record.toBuilder();
+        return (meta.equals(RecordMeta.getDefaultInstance())
+                        ? builder.clearField(field)
+                        : builder.setField(field, meta))
+                .build();
     }
 
     /** Returns the fields that identify a record: those that also occur in the get request. */
@@ -120,18 +156,13 @@ public class RecordAdapter {
                 builder.clearField(field);
             }
         }
-        FieldDescriptor metaField = message.getDescriptorForType().findFieldByName("meta");
-        RecordMeta meta = (RecordMeta) message.getField(metaField);
-        RecordMeta userMetadata = RecordMeta.newBuilder()
-                .putAllLabels(meta.getLabelsMap())
-                .putAllAnnotations(meta.getAnnotationsMap())
-                .build();
-        if (userMetadata.equals(RecordMeta.getDefaultInstance())) {
-            builder.clearField(metaField);
-        } else {
-            builder.setField(metaField, userMetadata);
-        }
-        return builder.build();
+        RecordMeta meta = meta(message);
+        return withMeta(
+                builder.build(),
+                RecordMeta.newBuilder()
+                        .putAllLabels(meta.getLabelsMap())
+                        .putAllAnnotations(meta.getAnnotationsMap())
+                        .build());
     }
 
     /** Returns true if an export includes this record. By default, all records are included. */

@@ -7,6 +7,11 @@ import io.meshkit.domain.bootstrap.IssuingPolicyKind;
 import io.meshkit.domain.policies.ActionPolicyKind;
 import io.meshkit.domain.quotas.NamespaceQuotaKind;
 import io.meshkit.domain.services.ServiceKind;
+import io.meshkit.v1.DeleteActionPolicyRequest;
+import io.meshkit.v1.DeleteIssuingPolicyRequest;
+import io.meshkit.v1.DeleteQuotaRequest;
+import io.meshkit.v1.DeleteRoleRequest;
+import io.meshkit.v1.DeleteServiceRequest;
 import io.meshkit.v1.GetActionPolicyRequest;
 import io.meshkit.v1.GetIssuingPolicyRequest;
 import io.meshkit.v1.GetQuotaRequest;
@@ -28,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists the {@link RecordAdapter} of every record kind that a file for {@code mesh import}, {@code apply} or
  * {@code export} can contain. An adapter maps one top-level list of such a file to the RPCs that write and read records
- * of that kind. Its constructor takes the kind, the list's name, the noun for messages, and the put, get and list
- * requests.
+ * of that kind. Its constructor takes the kind, the list's name, the noun for messages, and the put, get, list
+ * and delete requests.
  */
 public final class RecordAdapters {
     public static final RecordAdapter CLUSTER = new ClusterAdapter();
@@ -45,7 +50,8 @@ public final class RecordAdapters {
             "quota",
             PutQuotaRequest.getDefaultInstance(),
             GetQuotaRequest.getDefaultInstance(),
-            ListQuotasRequest.getDefaultInstance());
+            ListQuotasRequest.getDefaultInstance(),
+            DeleteQuotaRequest.getDefaultInstance());
     public static final RecordAdapter REBALANCE_POLICY = new RebalancePolicyAdapter();
     public static final RecordAdapter SERVICE = new RecordAdapter(
             ServiceKind.SERVICE,
@@ -53,28 +59,32 @@ public final class RecordAdapters {
             "service",
             PutServiceRequest.getDefaultInstance(),
             GetServiceRequest.getDefaultInstance(),
-            ListServicesRequest.getDefaultInstance());
+            ListServicesRequest.getDefaultInstance(),
+            DeleteServiceRequest.getDefaultInstance());
     public static final RecordAdapter ROLE = new RecordAdapter(
             RoleKind.ROLE,
             "roles",
             "role",
             PutRoleRequest.getDefaultInstance(),
             GetRoleRequest.getDefaultInstance(),
-            ListRolesRequest.getDefaultInstance());
+            ListRolesRequest.getDefaultInstance(),
+            DeleteRoleRequest.getDefaultInstance());
     public static final RecordAdapter ISSUING_POLICY = new RecordAdapter(
             IssuingPolicyKind.ISSUING_POLICY,
             "issuingPolicies",
             "issuing policy",
             PutIssuingPolicyRequest.getDefaultInstance(),
             GetIssuingPolicyRequest.getDefaultInstance(),
-            ListIssuingPoliciesRequest.getDefaultInstance());
+            ListIssuingPoliciesRequest.getDefaultInstance(),
+            DeleteIssuingPolicyRequest.getDefaultInstance());
     public static final RecordAdapter POLICY = new RecordAdapter(
             ActionPolicyKind.ACTION_POLICY,
             "policies",
             "policy",
             PutActionPolicyRequest.getDefaultInstance(),
             GetActionPolicyRequest.getDefaultInstance(),
-            ListActionPoliciesRequest.getDefaultInstance());
+            ListActionPoliciesRequest.getDefaultInstance(),
+            DeleteActionPolicyRequest.getDefaultInstance());
 
     /** All adapters, in the order in which an import creates records: a record may refer only to earlier kinds. */
     public static final List<RecordAdapter> ALL = List.of(
@@ -92,6 +102,9 @@ public final class RecordAdapters {
             ISSUING_POLICY,
             // Action policies, which restrict changes, come last so that they cannot block the rest of the import.
             POLICY);
+
+    /** The kinds whose records cannot be deleted while another record refers to them. */
+    public static final List<RecordAdapter> REFERENCED = List.of(CLUSTER, PEER, ROLE);
 
     private RecordAdapters() {}
 

@@ -3,6 +3,7 @@ package io.omnirelay.cli.adapters;
 import com.google.protobuf.Message;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.shards.ShardKind;
+import io.meshkit.v1.DeleteShardRequest;
 import io.meshkit.v1.GetShardRequest;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.Shard;
@@ -23,7 +24,8 @@ final class ShardAdapter extends RecordAdapter {
                 "shard",
                 UpsertShardRequest.getDefaultInstance(),
                 GetShardRequest.getDefaultInstance(),
-                ListShardsRequest.getDefaultInstance());
+                ListShardsRequest.getDefaultInstance(),
+                DeleteShardRequest.getDefaultInstance());
     }
 
     @Override

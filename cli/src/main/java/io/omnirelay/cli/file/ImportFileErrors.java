@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +17,30 @@ final class ImportFileErrors {
                 ErrorCode.INVALID_REQUEST,
                 file + " is truncated: the export's last line, '" + MeshFile.LAST_LINE + "', is missing",
                 "Nothing was sent. Use a complete export; to import this file anyway, remove its first line.");
+    }
+
+    static RegistryException blankName() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "a file name is empty",
+                "Nothing was sent. If the name comes from a variable, check that it is set.");
+    }
+
+    static RegistryException unreadableDirectory(String directory, IOException cause) {
+        String file =
+                cause instanceof FileSystemException error && error.getFile() != null ? error.getFile() : directory;
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + " cannot be read: " + FileErrors.reason(cause),
+                "Nothing was sent. Check the permissions and links in " + directory + ".",
+                cause);
+    }
+
+    static RegistryException emptyDirectory(String directory) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                directory + " has no files that end in .yaml, .yml or .json",
+                "Nothing was sent. Specify the directory that contains the records.");
     }
 
     static RegistryException unreadableDocument(String file, IOException cause) {

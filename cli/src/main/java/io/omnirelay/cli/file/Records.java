@@ -1,18 +1,15 @@
 package io.omnirelay.cli.file;
 
 import com.google.protobuf.Message;
-import io.meshkit.v1.Peer;
 import io.omnirelay.cli.adapters.RecordAdapter;
-import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.input.TextFile;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * The validated registry records that an import will create, read from a {@code kind: Mesh} file (the format of
+ * The validated registry records that an import will create, read from {@code kind: Mesh} files (the format of
  * {@code mesh export}) or converted from Consul or etcd. Each comes with the {@link RecordAdapter} of its kind.
  */
 public interface Records extends AutoCloseable {
@@ -24,6 +21,11 @@ public interface Records extends AutoCloseable {
      * @param sink returns false to stop
      */
     void forEach(BiPredicate<RecordAdapter, Message> sink);
+
+    /** Returns the file and line of a record, for an error message, or "" if they are not known. */
+    default String location(RecordAdapter kind, String name) {
+        return "";
+    }
 
     @Override
     default void close() {}
@@ -45,29 +47,26 @@ public interface Records extends AutoCloseable {
     }
 
     /**
-     * Opens a {@code kind: Mesh} file or a file of Consul services, detecting the format.
+     * Opens and validates {@code kind: Mesh} files and files of Consul services, detecting the format of each.
      *
-     * @param name the file name, or "-" for standard input
+     * @param names the names of files and directories, or "-" for standard input
      * @param selectedKinds the record kinds to import
      * @param nodeAddress the host to use for Consul services without an address; may be empty
      * @param notes receives messages about content that is skipped or converted
      */
     static Records open(
-            String name,
+            List<String> names,
             InputStream standardInput,
             List<RecordAdapter> selectedKinds,
             String nodeAddress,
             Consumer<String> notes) {
-        TextFile text = TextFile.open(name, standardInput);
+        RecordFiles files = new RecordFiles(selectedKinds, nodeAddress, notes);
         try {
-            Optional<List<Peer>> peers = ConsulServices.read(text, nodeAddress, notes);
-            if (peers.isEmpty()) {
-                return MeshFile.open(text, selectedKinds, notes);
-            }
-            text.close();
-            return of(RecordAdapters.PEER, selectedKinds.contains(RecordAdapters.PEER) ? peers.get() : List.of());
+            InputNames.expand(names).forEach(name -> files.add(TextFile.open(name, standardInput)));
+            files.sortClusters();
+            return files;
         } catch (RuntimeException e) {
-            text.close();
+            files.close();
             throw e;
         }
     }

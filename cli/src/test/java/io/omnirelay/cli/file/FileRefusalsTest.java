@@ -24,7 +24,7 @@ class FileRefusalsTest {
     }
 
     private static void records(InputStream in) {
-        Records.open("-", in, RecordAdapters.ALL, "", note -> {}).close();
+        Records.open(List.of("-"), in, RecordAdapters.ALL, "", note -> {}).close();
     }
 
     @ParameterizedTest

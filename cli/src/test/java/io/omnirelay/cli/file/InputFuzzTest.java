@@ -19,8 +19,8 @@ import java.util.List;
 public final class InputFuzzTest extends FuzzTargets {
 
     private static void records(Path file) {
-        try (Records records =
-                Records.open(file.toString(), InputStream.nullInputStream(), RecordAdapters.ALL, "", note -> {})) {
+        try (Records records = Records.open(
+                List.of(file.toString()), InputStream.nullInputStream(), RecordAdapters.ALL, "", note -> {})) {
             records.forEach((kind, record) -> true);
         }
     }

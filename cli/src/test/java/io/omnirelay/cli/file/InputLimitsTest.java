@@ -40,7 +40,7 @@ class InputLimitsTest {
 
     private List<Message> records(String text) {
         List<Message> records = new ArrayList<>();
-        try (Records file = Records.open("-", input(HEAD + text), RecordAdapters.ALL, "", notes::add)) {
+        try (Records file = Records.open(List.of("-"), input(HEAD + text), RecordAdapters.ALL, "", notes::add)) {
             file.forEach((kind, record) -> records.add(record));
         }
         return records;

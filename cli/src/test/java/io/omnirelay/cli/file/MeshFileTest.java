@@ -22,7 +22,7 @@ class MeshFileTest {
     private static List<Message> records(String text) {
         List<Message> records = new ArrayList<>();
         try (Records file = Records.open(
-                "-",
+                List.of("-"),
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
                 RecordAdapters.ALL,
                 "",

@@ -83,7 +83,7 @@ class OutputFormatProperties {
         for (String export : List.of(yaml, json)) {
             List<Message> read = new ArrayList<>();
             InputStream input = new ByteArrayInputStream(export.getBytes(StandardCharsets.UTF_8));
-            try (Records records = Records.open("-", input, List.of(RecordAdapters.CONFIG), "", note -> {})) {
+            try (Records records = Records.open(List.of("-"), input, List.of(RecordAdapters.CONFIG), "", note -> {})) {
                 records.forEach((kind, record) -> read.add(record));
             }
             assertThat(read).containsExactly(config);

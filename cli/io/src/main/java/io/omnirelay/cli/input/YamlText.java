@@ -11,11 +11,14 @@ import java.io.Reader;
 import java.io.StringReader;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 
 /**
  * Parses the CLI's YAML or JSON input into a SnakeYAML node tree, which retains line and column numbers for error
@@ -81,28 +84,41 @@ public final class YamlText {
     }
 
     /**
-     * Parses a file of any size. The items of the named lists are streamed to the sink, and left out of the tree.
+     * Parses a file of any size, with one or more documents. The items of the named lists are streamed to the sink, and
+     * left out of the trees.
      *
      * @param lists the top-level keys whose lists are streamed
      * @param sink receives the list's key and one item
+     * @param documents receives the tree of each document that is not empty, after its items
      */
-    public static Node parse(TextFile file, Set<String> lists, BiConsumer<String, Node> sink) {
+    public static void parse(
+            TextFile file, Set<String> lists, BiConsumer<String, Node> sink, Consumer<Node> documents) {
         try {
             if (isJson(file)) {
                 try (Reader text = file.reader()) {
-                    return JsonNodeParser.parse(text, DEPTH_MAX, lists, sink);
+                    documents.accept(JsonNodeParser.parse(text, DEPTH_MAX, lists, sink));
+                    return;
                 }
             }
             String smallFileText = file.textIfSmall();
             SyntaxErrors.rejectJsonComments(file.name(), smallFileText);
             try (LineLimitingReader text = new LineLimitingReader(file.reader())) {
                 Anchors anchors = new Anchors(file.name(), text);
-                Node tree = requireNonEmpty(file.name(), YamlReader.stream(text, lists, (list, item) -> {
+                AtomicBoolean hasContent = new AtomicBoolean();
+                BiConsumer<String, Node> resolvingSink = (list, item) -> {
                     anchors.resolve(item);
                     sink.accept(list, item);
-                }));
-                anchors.resolve(tree);
-                return tree;
+                };
+                YamlReader.streamDocuments(text, lists, resolvingSink, tree -> {
+                    if (!isBlank(tree)) {
+                        hasContent.set(true);
+                        anchors.resolve(tree);
+                        documents.accept(tree);
+                    }
+                });
+                if (!hasContent.get()) {
+                    throw InputErrors.empty(file.name());
+                }
             } catch (YAMLException e) {
                 throw e.getCause() instanceof IOException ioError
                         ? file.readError(ioError)
@@ -111,6 +127,11 @@ public final class YamlText {
         } catch (IOException e) {
             throw file.readError(e);
         }
+    }
+
+    /** Returns true for a document without content, such as the one after a final {@code ---}. */
+    private static boolean isBlank(Node document) {
+        return document instanceof ScalarNode scalar && scalar.getValue().isEmpty();
     }
 
     private static boolean isJson(TextFile file) throws IOException {

@@ -2,7 +2,6 @@ package io.omnirelay.cli.mesh.bulk;
 
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
-import io.omnirelay.cli.ops.imports.Importer.OnExisting;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -10,13 +9,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /**
- * {@code omnirelay mesh apply}: creates or updates the registry records in a file, like {@code kubectl apply}. It is an
- * import that overwrites existing records and prints each change.
+ * {@code omnirelay mesh apply}: creates or updates the registry records in files, like {@code kubectl apply}. It is an
+ * import that updates existing records as far as the files own them, and prints each change.
  */
 @Command(
         name = "apply",
-        description = "Updates the registry to match the records in a file, and shows the changes.",
-        footer = {"", "Same as import --upsert. Records that are not in the file are unchanged."})
+        description = "Updates the registry to match the records in files, and shows the changes.",
+        footer = {
+            "",
+            "Peers that have a lease and the owners of held shards belong to processes, and are kept. With --set,",
+            "the states that operators set, such as cordons, are kept too. Kept differences are marked with !.",
+            "Records that are not in the files are unchanged, unless --prune removes them."
+        })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class ApplyCommand implements Callable<Integer> {
     @ParentCommand
@@ -29,12 +33,14 @@ public final class ApplyCommand implements Callable<Integer> {
     boolean dryRun;
 
     @Mixin
+    ApplyFlags applyFlags;
+
+    @Mixin
     ImportFlags flags;
 
     @Override
     public Integer call() {
-        return flags.run(
-                        mesh, file, OnExisting.UPDATE, dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES)
-                .exitCode();
+        Action action = dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES;
+        return flags.apply(mesh, file, applyFlags.options(), action).exitCode();
     }
 }

@@ -2,25 +2,25 @@ package io.omnirelay.cli.mesh.bulk;
 
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
+import io.omnirelay.cli.ops.imports.ApplyOptions;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
 import io.omnirelay.cli.ops.imports.ImportSummary;
-import io.omnirelay.cli.ops.imports.Importer.OnExisting;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
 /**
- * {@code omnirelay mesh diff}: shows how the registry differs from a file of records, like {@code kubectl diff}. It
- * runs the file as a dry-run import, and exits with 1 if any record would be created or changed.
+ * {@code omnirelay mesh diff}: shows how the registry differs from files of records, like {@code kubectl diff}. It
+ * is a dry run of {@code mesh apply} with another exit code.
  */
 @Command(
         name = "diff",
         description = "Shows what apply would change; changes nothing.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:The registry matches the file.",
-            "1:There are differences.",
+            "0:There is nothing to apply.",
+            "1:Apply would change something or, without --set, skip a peer that differs.",
             "2 and more:The comparison failed."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
@@ -32,12 +32,17 @@ public final class DiffCommand implements Callable<Integer> {
     RecordsFile file;
 
     @Mixin
+    ApplyFlags applyFlags;
+
+    @Mixin
     ImportFlags flags;
 
     @Override
     public Integer call() {
-        ImportSummary summary = flags.run(mesh, file, OnExisting.UPDATE, Action.PREVIEW_CHANGES);
-        boolean differs = summary.count(Outcome.CREATED) + summary.count(Outcome.CHANGED) > 0;
+        ApplyOptions options = applyFlags.options();
+        ImportSummary summary = flags.apply(mesh, file, options, Action.PREVIEW_CHANGES);
+        int changes = summary.count(Outcome.CREATED) + summary.count(Outcome.CHANGED) + summary.count(Outcome.REMOVED);
+        boolean differs = changes > 0 || (!options.hasSet() && summary.count(Outcome.SKIPPED) > 0);
         return summary.exitCode() != 0 ? summary.exitCode() : differs ? 1 : 0;
     }
 }

@@ -5,6 +5,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.Region;
+import io.omnirelay.cli.adapters.Owner;
+import io.omnirelay.cli.adapters.Ownership;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.QuorumLevel;
@@ -74,6 +76,12 @@ public final class ExportCommand implements Callable<Integer> {
     @Nullable
     List<String> onlyKinds;
 
+    @Option(
+            names = "--for-git",
+            description = "Export only what files own, for apply --set: no peers that have a lease or have left, no states such as"
+                    + " cordons, and no owners of shards.")
+    boolean forGit;
+
     private List<Region> regions = List.of();
 
     @Override
@@ -134,7 +142,9 @@ public final class ExportCommand implements Callable<Integer> {
         Iterator<Message> records = recordClient
                 .listAll(kind)
                 .filter(record -> kind.isExported(record, regions))
+                .filter(record -> !forGit || Ownership.ofRecord(record) == Owner.FILE)
                 .<Message>map(kind::withoutServerFields)
+                .map(record -> forGit ? Ownership.fileFields(record) : record)
                 .iterator();
         try {
             // Fetch the first page here, so that a denial is caught before anything of this kind is written.

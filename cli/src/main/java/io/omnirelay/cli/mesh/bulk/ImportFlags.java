@@ -1,6 +1,8 @@
 package io.omnirelay.cli.mesh.bulk;
 
 import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.QuorumLevel;
@@ -10,18 +12,19 @@ import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.services.RoleNotes;
+import io.omnirelay.cli.ops.imports.ApplyOptions;
+import io.omnirelay.cli.ops.imports.ApplyRules;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
 import io.omnirelay.cli.ops.imports.ImportRun;
 import io.omnirelay.cli.ops.imports.ImportSummary;
 import io.omnirelay.cli.ops.imports.Importer;
 import io.omnirelay.cli.ops.imports.Importer.OnExisting;
+import io.omnirelay.cli.ops.imports.NamedSet;
 import io.omnirelay.cli.ops.imports.RecordClient;
-import io.omnirelay.cli.output.Format;
-import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.ops.imports.WriteRules;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -74,60 +77,69 @@ final class ImportFlags {
         APPLY
     }
 
+    /**
+     * What a command imports, and how.
+     *
+     * @param description names the input in the default audit reason
+     * @param source opens the input
+     * @param apply null for an import, which does not consider who owns a field
+     */
+    private record Job(
+            String description,
+            Supplier<Records> source,
+            List<RecordAdapter> kinds,
+            OnExisting onExisting,
+            @Nullable ApplyOptions apply) {}
+
     ImportSummary run(MeshCommand mesh, RecordsFile file, OnExisting onExisting, Action action) {
-        return run(mesh, file.name(), () -> file.open(mesh.streams()), onExisting, action);
+        return run(mesh, file.describe(), () -> file.open(mesh.streams()), onExisting, action);
     }
 
-    /**
-     * Runs the import, prints its results, and returns the counts by outcome.
-     *
-     * @param file the file name for the default audit reason
-     * @param source opens the file
-     */
     ImportSummary run(MeshCommand mesh, String file, Supplier<Records> source, OnExisting onExisting, Action action) {
+        return run(mesh, new Job(file, source, RecordAdapters.ALL, onExisting, null), action);
+    }
+
+    ImportSummary apply(MeshCommand mesh, RecordsFile file, ApplyOptions apply, Action action) {
+        Job job = new Job(file.describe(), () -> file.open(mesh.streams()), file.kinds(), OnExisting.UPDATE, apply);
+        return run(mesh, job, action);
+    }
+
+    /** Runs the import, prints its results, and returns the counts by outcome. */
+    private ImportSummary run(MeshCommand mesh, Job job, Action action) {
         if (concurrency < 1 || concurrency > 1024) {
             throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "a number from 1 to 1024");
         }
         boolean dryRun = action == Action.PREVIEW_CHANGES;
-        boolean printChanges = action != Action.APPLY;
         Streams streams = mesh.streams();
-        Format format = mesh.global().format();
         String id = importId == null ? UUID.randomUUID().toString() : importId;
-        ImportSummary summary = new ImportSummary();
-        List<String> changes = new ArrayList<>();
-        try (Records records = source.get();
+        MutationOptions options = options(job.description(), id, dryRun);
+        Progress progress = new Progress(streams);
+        ImportReport report = new ImportReport(streams, mesh.global().format(), progress);
+        try (Records records = job.source().get();
                 Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)) {
-            RecordClient recordClient = new RecordClient(session.client(), session.settings());
-            boolean isFirstFeatureLevel = QuorumLevel.mayBeAtFirstLevel(session);
-            // In balanced namespaces the registry assigns shard owners, so existing shards keep theirs. requireLimits
-            // rejects a record with a restriction that the quorum's feature level would not enforce.
-            Importer importer = new Importer(
-                    recordClient,
-                    options(file, id, dryRun),
-                    id,
-                    onExisting,
-                    // Whether to create records without reading them first. Not at level 1, where servers would
-                    // overwrite an existing one.
-                    !dryRun && !isFirstFeatureLevel,
-                    isFirstFeatureLevel ? Set.of() : recordClient.balancedNamespaces(),
-                    record -> QuorumLevel.requireRestrictionsSupported(session, record));
-            Progress progress = new Progress(streams);
-            ImportRun run = new ImportRun(importer, concurrency, summary, result -> {
-                if (printChanges && ImportChanges.isChange(result)) {
-                    if (format == Format.TABLE) {
-                        progress.clear();
-                        streams.out().print(ImportChanges.toText(result));
-                    } else {
-                        changes.add(ImportChanges.toJson(result));
-                    }
+            RecordClient client = new RecordClient(session.client(), session.settings());
+            ImportSummary summary = new ImportSummary(records);
+            ImportRun run = new ImportRun(importer(session, client, job, options, id), concurrency, summary, result -> {
+                if (action != Action.APPLY) {
+                    report.add(result);
                 }
-                progress.show(dryRun ? "comparing" : "importing", summary.total(), records.size());
+                progress.show(
+                        dryRun ? "comparing" : "importing", Math.min(summary.total(), records.size()), records.size());
             });
+            ApplyOptions apply = job.apply();
+            NamedSet set = apply == null || !apply.hasSet()
+                    ? null
+                    : new NamedSet(client, options, apply, records, job.kinds(), note -> {
+                        progress.clear();
+                        streams.note(note);
+                    });
             try (Interrupt interrupt = new Interrupt(run::stop, streams, INTERRUPTED_EXIT_CODE)) {
                 run.run(records);
                 summary.addNotTried(records.size() - summary.total());
-                progress.clear();
-                report(streams, format, summary, id, dryRun, changes);
+                if (set != null) {
+                    set.finish(run, summary);
+                }
+                report.finish(summary, id, dryRun);
                 if (run.endedEarly()) {
                     streams.err()
                             .println("The import stopped early, with "
@@ -142,8 +154,26 @@ final class ImportFlags {
                     }
                 }
             }
+            return summary;
         }
-        return summary;
+    }
+
+    private static Importer importer(
+            Session session, RecordClient client, Job job, MutationOptions options, String id) {
+        boolean isFirstFeatureLevel = QuorumLevel.mayBeAtFirstLevel(session);
+        Set<String> balancedNamespaces = isFirstFeatureLevel ? Set.of() : client.balancedNamespaces();
+        ApplyOptions apply = job.apply();
+        return new Importer(
+                client,
+                options,
+                id,
+                job.onExisting(),
+                // Whether to create records without reading them first. Not at level 1, where servers would overwrite
+                // an existing one.
+                !options.getDryRun() && !isFirstFeatureLevel,
+                apply == null ? new WriteRules(balancedNamespaces) : new ApplyRules(apply, balancedNamespaces),
+                // Rejects a record with a restriction that the quorum's feature level would not enforce.
+                record -> QuorumLevel.requireRestrictionsSupported(session, record));
     }
 
     private MutationOptions options(String file, String id, boolean dryRun) {
@@ -152,14 +182,5 @@ final class ImportFlags {
                 .setChangeTicket(ticket == null ? "import-" + id : ticket)
                 .setDryRun(dryRun)
                 .build();
-    }
-
-    private static void report(
-            Streams streams, Format format, ImportSummary summary, String id, boolean dryRun, List<String> changes) {
-        if (format == Format.TABLE) {
-            streams.out().println(summary.text(id, dryRun));
-        } else {
-            streams.out().print(Json.format(format, summary.json(id, dryRun, changes)));
-        }
     }
 }

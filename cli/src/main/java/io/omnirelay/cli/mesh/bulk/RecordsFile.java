@@ -1,35 +1,34 @@
 package io.omnirelay.cli.mesh.bulk;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.file.Records;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Streams;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The options that select the input file of {@code mesh import}, {@code apply} and {@code diff}, and the kinds of
- * records to read from it. The file is given as an argument or, as in kubectl, with {@code -f}.
+ * The options that select the input files of {@code mesh import}, {@code apply} and {@code diff}, and the kinds of
+ * records to read from them. Files are given as arguments or, as in kubectl, with {@code -f}.
  */
 final class RecordsFile {
     @Parameters(
-            arity = "0..1",
+            arity = "0..*",
             paramLabel = "FILE",
-            description = "YAML or JSON file of kind Mesh, or Consul services in JSON; - for standard input.")
-    @Nullable
-    String fileArgument;
+            description =
+                    "YAML or JSON file of kind Mesh, Consul services in JSON, or a directory of such files; - for standard input.")
+    List<String> fileArguments = List.of();
 
     @Option(
             names = {"-f", "--filename"},
             paramLabel = "FILE",
-            description = "Same as the FILE argument.")
-    @Nullable
-    String fileOption;
+            description = "Same as the FILE argument. Repeatable.")
+    List<String> fileOptions = List.of();
 
     @Option(
             names = "--only",
@@ -54,24 +53,26 @@ final class RecordsFile {
         }
     }
 
-    Records open(Streams streams) {
-        List<RecordAdapter> kinds = RecordAdapters.selectByListNames(onlyKinds);
-        return Records.open(name(), streams.in(), kinds, nodeAddress, streams::note);
+    List<RecordAdapter> kinds() {
+        return RecordAdapters.selectByListNames(onlyKinds);
     }
 
-    /**
-     * Returns the file name.
-     *
-     * @throws RegistryException INVALID_REQUEST unless exactly one of FILE and -f is given
-     */
-    String name() {
-        String name = fileArgument == null ? fileOption : fileArgument;
-        if (name == null || (fileArgument != null && fileOption != null)) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "exactly one file is required",
-                    "Specify one file, such as -f mesh.yaml, or - for standard input.");
+    Records open(Streams streams) {
+        return Records.open(names(), streams.in(), kinds(), nodeAddress, streams::note);
+    }
+
+    /** Returns a short description of the input, for the audit history. */
+    String describe() {
+        List<String> names = names();
+        return names.getFirst() + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " more");
+    }
+
+    private List<String> names() {
+        List<String> names =
+                Stream.concat(fileOptions.stream(), fileArguments.stream()).toList();
+        if (names.isEmpty()) {
+            throw OptionValues.missing("FILE", "a file or a directory, such as -f mesh.yaml, or - for standard input");
         }
-        return name;
+        return names;
     }
 }

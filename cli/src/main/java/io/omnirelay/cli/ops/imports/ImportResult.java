@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.ops.imports.WriteRules.Kept;
+import io.omnirelay.cli.ops.imports.WriteRules.Plan;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -13,18 +15,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failure the error if the outcome is FAILED, and otherwise null
  * @param differences the fields in which the registry's record and the file's differ; empty for a new record
+ * @param kept the differences that an apply leaves, because the file does not own them
+ * @param undone those of the differences that undo an operator's action
  */
 public record ImportResult(
         RecordAdapter kind,
         String name,
         Outcome outcome,
         @Nullable ErrorDetail failure,
-        List<Difference> differences) {
+        List<Difference> differences,
+        List<Kept> kept,
+        List<Difference> undone) {
 
     /** What can happen to a record. */
     public enum Outcome {
         CREATED,
         CHANGED,
+        REMOVED,
         UNCHANGED,
         SKIPPED,
         FAILED,
@@ -45,11 +52,18 @@ public record ImportResult(
     }
 
     static ImportResult of(RecordAdapter kind, Message record, Outcome outcome) {
-        return new ImportResult(kind, RecordKinds.nameOf(record), outcome, null, List.of());
+        return new ImportResult(kind, RecordKinds.nameOf(record), outcome, null, List.of(), List.of(), List.of());
+    }
+
+    static ImportResult of(
+            RecordAdapter kind, Message record, Outcome outcome, List<Difference> differences, Plan plan) {
+        return new ImportResult(
+                kind, RecordKinds.nameOf(record), outcome, null, differences, plan.kept(), plan.undone());
     }
 
     static ImportResult failed(RecordAdapter kind, Message record, ErrorDetail error) {
-        return new ImportResult(kind, RecordKinds.nameOf(record), Outcome.FAILED, error, List.of());
+        return new ImportResult(
+                kind, RecordKinds.nameOf(record), Outcome.FAILED, error, List.of(), List.of(), List.of());
     }
 
     /** Returns the singular name of the record's kind, such as "peer". */

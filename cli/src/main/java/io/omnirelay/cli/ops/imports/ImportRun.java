@@ -101,6 +101,14 @@ public final class ImportRun {
         return unavailable || stopSignal.isDone();
     }
 
+    /** Reports the result of a change that is not one of the file's records, such as a removal. */
+    void report(ImportResult result) {
+        unavailable |= result.failure() != null
+                && UNAVAILABLE_CODES.contains(ErrorCode.ofName(result.failure().getCode()));
+        summary.add(result, null);
+        onResult.accept(result);
+    }
+
     /** Returns the roles of the peers that were submitted. */
     public List<String> roles() {
         return List.copyOf(peerRoles);

@@ -2,6 +2,7 @@ package io.omnirelay.cli.ops.imports;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.JsonWriter;
@@ -20,10 +21,16 @@ public final class ImportSummary {
 
     /** The outcomes that the text omits if their count is zero. */
     private static final Set<Outcome> OMITTED_IF_ZERO =
-            EnumSet.of(Outcome.SKIPPED, Outcome.NOT_TRIED, Outcome.UNANSWERED);
+            EnumSet.of(Outcome.REMOVED, Outcome.SKIPPED, Outcome.NOT_TRIED, Outcome.UNANSWERED);
 
     private final Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
     private final List<ImportResult> failures = new ArrayList<>();
+    private final Records records;
+
+    /** @param records tells the file and line of a record that has failed */
+    public ImportSummary(Records records) {
+        this.records = records;
+    }
 
     /** Counts a record. If it has been counted with an earlier outcome, the result replaces that. */
     synchronized void add(ImportResult result, @Nullable Outcome earlierOutcome) {
@@ -75,6 +82,8 @@ public final class ImportSummary {
             text.append("\nfailed: ").append(failure.noun()).append(' ').append(failure.name());
             text.append(": ").append(errorOf(failure).getCode()).append(": ");
             text.append(errorOf(failure).getMessage());
+            String location = records.location(failure.kind(), failure.name());
+            text.append(location.isEmpty() ? "" : " (" + location + ")");
         }
         if (failures.size() > FAILURES_SHOWN_MAX) {
             text.append("\n... and ")
@@ -88,21 +97,24 @@ public final class ImportSummary {
      * Returns the summary as JSON.
      *
      * @param changes JSON texts for the "changes" list, which is omitted if empty
+     * @param kept the same for the "kept" list
      */
-    public synchronized Mapping json(String importId, boolean dryRun, List<String> changes) {
+    public synchronized Mapping json(String importId, boolean dryRun, List<String> changes, List<String> kept) {
         Mapping json = Mapping.of("importId", importId).with("dryRun", dryRun);
         for (Outcome outcome : Outcome.values()) {
             json.put(outcome.jsonKey(), count(outcome));
         }
         return json.withUnlessEmpty(
                         "changes", changes.stream().map(JsonWriter::raw).toList())
-                .with("failures", Inline.onePerLine(failures, ImportSummary::json));
+                .withUnlessEmpty("kept", kept.stream().map(JsonWriter::raw).toList())
+                .with("failures", Inline.onePerLine(failures, this::json));
     }
 
-    private static Mapping json(ImportResult failure) {
+    private Mapping json(ImportResult failure) {
         return Mapping.of("kind", failure.noun())
                 .with("name", failure.name())
                 .with("code", errorOf(failure).getCode())
-                .with("message", errorOf(failure).getMessage());
+                .with("message", errorOf(failure).getMessage())
+                .withUnlessEmpty("location", records.location(failure.kind(), failure.name()));
     }
 }

@@ -3,7 +3,7 @@ package io.omnirelay.cli.ops.imports;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.MutationOptions;
@@ -11,6 +11,7 @@ import io.meshkit.v1.RecordMeta;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.file.StorableConfig;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.ops.imports.WriteRules.Plan;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.internal.secrets.Sha256;
 import io.omnirelay.transport.internal.DeterministicBytes;
@@ -19,7 +20,6 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -36,6 +36,8 @@ import java.util.stream.Collectors;
  * any thread.
  */
 public final class Importer {
+    /** The number of attempts to update a record that is changed concurrently. */
+    private static final int UPDATE_ATTEMPTS_MAX = 5;
 
     /** What to do with a record that exists and differs. */
     public enum OnExisting {
@@ -56,14 +58,13 @@ public final class Importer {
     private final String importId;
     private final OnExisting onExisting;
     private final boolean createsOnly;
-    private final Set<String> autoBalancedNamespaces;
+    private final WriteRules rules;
     private final Consumer<Message> precondition;
     private final ImportDryRun dryRun = new ImportDryRun();
 
     /**
      * @param options the reason, change ticket and dry-run flag for every change
      * @param createsOnly whether to create without reading first, which saves a call unless the record exists
-     * @param autoBalancedNamespaces the namespaces in which the registry assigns shard owners, so that existing shards keep theirs
      * @param precondition throws a {@link RegistryException} for a record that must not be sent
      */
     public Importer(
@@ -72,14 +73,14 @@ public final class Importer {
             String importId,
             OnExisting onExisting,
             boolean createsOnly,
-            Set<String> autoBalancedNamespaces,
+            WriteRules rules,
             Consumer<Message> precondition) {
         this.recordClient = recordClient;
         this.options = options;
         this.importId = importId;
         this.onExisting = onExisting;
         this.createsOnly = createsOnly;
-        this.autoBalancedNamespaces = autoBalancedNamespaces;
+        this.rules = rules;
         this.precondition = precondition;
     }
 
@@ -87,8 +88,18 @@ public final class Importer {
     CompletableFuture<WriteResult> send(RecordAdapter adapter, Message record) {
         return CompletableFuture.completedFuture(record)
                 .thenAccept(precondition)
-                .thenCompose(ignored -> createsOnly ? create(adapter, record) : readThenWrite(adapter, record))
+                .thenCompose(ignored -> write(adapter, record, 1))
                 .exceptionally(failure -> completed(ImportResult.failed(adapter, record, detail(failure))));
+    }
+
+    private CompletableFuture<WriteResult> write(RecordAdapter adapter, Message record, int attempt) {
+        // Most records of a set exist, and an attempt to create one would go through the Raft log.
+        boolean createsFirst = createsOnly && !rules.hasSet() && rules.mayCreate(record);
+        return (createsFirst ? create(adapter, record) : readThenWrite(adapter, record))
+                .exceptionallyCompose(
+                        failure -> hasCode(ErrorCode.REVISION_MISMATCH, failure) && attempt < UPDATE_ATTEMPTS_MAX
+                                ? write(adapter, record, attempt + 1)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     /** Reads the record first, because most create RPCs would silently overwrite an existing one. */
@@ -99,14 +110,25 @@ public final class Importer {
                     if (failure == null) {
                         return reconcileExisting(adapter, record, storedRecord);
                     }
-                    return hasCode(ErrorCode.NOT_FOUND, failure)
-                            ? create(adapter, record)
-                            : CompletableFuture.<WriteResult>failedFuture(failure);
+                    // A limited credential is not told that a record is missing. A set can still try to create it,
+                    // because its creations are conditional.
+                    boolean mayBeMissing = hasCode(ErrorCode.NOT_FOUND, failure)
+                            || (rules.hasSet() && hasCode(ErrorCode.FORBIDDEN, failure));
+                    if (!mayBeMissing) {
+                        return CompletableFuture.<WriteResult>failedFuture(failure);
+                    }
+                    return rules.mayCreate(record) ? create(adapter, record) : skipCreation(adapter, record);
                 })
                 .thenCompose(Function.identity());
     }
 
-    private static boolean hasCode(ErrorCode code, Throwable failure) {
+    private CompletableFuture<WriteResult> skipCreation(RecordAdapter adapter, Message record) {
+        Plan plan = new Plan(record, rules.skipCreation(record), List.of(), true);
+        return CompletableFuture.completedFuture(
+                completed(ImportResult.of(adapter, record, Outcome.SKIPPED, List.of(), plan)));
+    }
+
+    static boolean hasCode(ErrorCode code, Throwable failure) {
         return ErrorCode.ofName(detail(failure).getCode()) == code;
     }
 
@@ -122,8 +144,10 @@ public final class Importer {
     }
 
     private CompletableFuture<WriteResult> create(RecordAdapter adapter, Message record) {
-        Message creation = adapter.createRequest(record);
-        return (createsOnly ? createOnly(creation) : mutate(adapter, record, creation))
+        Message created = rules.forCreation(record);
+        Message creation = adapter.createRequest(created);
+        boolean isConditional = createsOnly || (rules.hasSet() && !options.getDryRun());
+        return (isConditional ? createOnly(creation) : mutate(adapter, created, creation, ""))
                 .handle((response, failure) -> {
                     if (failure == null) {
                         return CompletableFuture.completedFuture(new WriteResult(
@@ -157,13 +181,16 @@ public final class Importer {
             RecordAdapter adapter, Message record, Message storedRecord) {
         // Make both comparable: strip the server-managed fields, and fill in those that the file omits.
         Message current = adapter.withoutServerFields(storedRecord);
-        Message desired = adapter.normalized(record, current, autoBalancedNamespaces);
+        Plan plan = rules.plan(adapter, record, storedRecord);
+        Message desired = plan.desired();
         if (desired.equals(current) || equalsWhenExported(desired, current)) {
-            return CompletableFuture.completedFuture(completed(ImportResult.of(adapter, record, Outcome.UNCHANGED)));
+            Outcome outcome = plan.isForeign() && !plan.kept().isEmpty() ? Outcome.SKIPPED : Outcome.UNCHANGED;
+            return CompletableFuture.completedFuture(
+                    completed(ImportResult.of(adapter, record, outcome, List.of(), plan)));
         }
         List<Difference> differences = Difference.between(current, desired);
         Function<Outcome, ImportResult> resultWithOutcome =
-                outcome -> new ImportResult(adapter, RecordKinds.nameOf(record), outcome, null, differences);
+                outcome -> ImportResult.of(adapter, record, outcome, differences, plan);
         Message update = adapter.updateRequest(desired, current);
         // A null update means that only the state differs. If an interrupted import left it so, finish the job.
         return switch (update == null && isUnfinished(storedRecord) ? OnExisting.UPDATE : onExisting) {
@@ -180,10 +207,16 @@ public final class Importer {
                 immediateRequests.addAll(adapter.earlyStateChanges(desired, current));
                 List<Message> deferredRequests = adapter.lateStateChanges(desired, current);
                 CompletableFuture<?> chain = CompletableFuture.completedFuture(null);
+                String etag = rules.updatesConditionally() && !options.getDryRun()
+                        ? Etags.etagOf(RecordAdapter.meta(storedRecord))
+                        : "";
                 for (Message change : options.getDryRun()
                         ? firstChangeOnly(immediateRequests, deferredRequests)
                         : immediateRequests) {
-                    chain = chain.thenCompose(previousResult -> mutate(adapter, desired, change));
+                    // The first request changes the etag.
+                    String ifMatch = etag;
+                    etag = "";
+                    chain = chain.thenCompose(previousResult -> mutate(adapter, desired, change, ifMatch));
                 }
                 yield chain.thenApply(
                         lastResult -> new WriteResult(resultWithOutcome.apply(Outcome.CHANGED), deferredRequests));
@@ -198,8 +231,7 @@ public final class Importer {
 
     /** Returns true if this import created the record (it has the same change ticket) and it has not changed since. */
     private boolean isUnfinished(Message storedRecord) {
-        RecordMeta meta = (RecordMeta)
-                storedRecord.getField(storedRecord.getDescriptorForType().findFieldByName("meta"));
+        RecordMeta meta = RecordAdapter.meta(storedRecord);
         return meta.getVersion() == 1 && meta.getChangeTicket().equals(options.getChangeTicket());
     }
 
@@ -240,9 +272,15 @@ public final class Importer {
         });
     }
 
-    private CompletableFuture<Message> mutate(RecordAdapter adapter, Message record, Message request) {
+    /** @param ifMatch the etag that the record must have, or "" */
+    private CompletableFuture<Message> mutate(RecordAdapter adapter, Message record, Message request, String ifMatch) {
         Message effectiveRequest = options.getDryRun() ? dryRun.rewrite(adapter, record, request) : request;
-        return recordClient.send(effectiveRequest, optionsWithRequestId(effectiveRequest));
+        MutationOptions.Builder requestOptions = optionsWithRequestId(effectiveRequest).toBuilder();
+        if (!ifMatch.isEmpty()) {
+            // The registry rejects a request id that is reused with another precondition.
+            requestOptions.setIfMatch(ifMatch).setRequestId(requestOptions.getRequestId() + ifMatch.replace('"', '.'));
+        }
+        return recordClient.send(effectiveRequest, requestOptions.build());
     }
 
     static ErrorDetail detail(Throwable failure) {

@@ -5,6 +5,8 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServiceDescriptor;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.api.RegistryServices;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
@@ -94,13 +96,20 @@ public final class RecordClient {
         return Objects.requireNonNull(METHODS_BY_REQUEST_TYPE.get(name), name);
     }
 
-    /** Returns the namespaces in which the registry assigns shard owners automatically. */
+    /** Returns the namespaces in which the registry assigns shard owners, or none if the caller may not list them. */
     public Set<String> balancedNamespaces() {
-        return listAll(RecordAdapters.REBALANCE_POLICY)
-                .map(RebalancePolicy.class::cast)
-                .filter(policy -> policy.getMode() != RebalanceMode.REBALANCE_MODE_MANUAL)
-                .map(RebalancePolicy::getNamespace)
-                .collect(Collectors.toSet());
+        try {
+            return listAll(RecordAdapters.REBALANCE_POLICY)
+                    .map(RebalancePolicy.class::cast)
+                    .filter(policy -> policy.getMode() != RebalanceMode.REBALANCE_MODE_MANUAL)
+                    .map(RebalancePolicy::getNamespace)
+                    .collect(Collectors.toSet());
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.FORBIDDEN) {
+                throw e;
+            }
+            return Set.of();
+        }
     }
 
     /** Lists all records of a kind in order of name, fetching them page by page. */

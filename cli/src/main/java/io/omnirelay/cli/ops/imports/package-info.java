@@ -1,4 +1,4 @@
-/** Compares the records of a file with the registry, and imports them. */
+/** Compares the records of files with the registry, imports or applies them, and prunes named sets. */
 @NullMarked
 package io.omnirelay.cli.ops.imports;
 

@@ -1,0 +1,135 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.Shard;
+import io.omnirelay.cli.adapters.Owner;
+import io.omnirelay.cli.adapters.Ownership;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The rules of {@code mesh apply} and {@code diff}, which respect the {@link Ownership} of each field. Thread-safe. */
+public final class ApplyRules extends WriteRules {
+    private final ApplyOptions options;
+
+    /** The peers of the files that were not created, because they belong to processes. */
+    private final Set<String> absentPeers = ConcurrentHashMap.newKeySet();
+
+    public ApplyRules(ApplyOptions options, Set<String> autoBalancedNamespaces) {
+        super(autoBalancedNamespaces);
+        this.options = options;
+    }
+
+    /** The owner of a field depends on the stored record, so a decision holds only for the version that was read. */
+    @Override
+    boolean updatesConditionally() {
+        return true;
+    }
+
+    @Override
+    boolean hasSet() {
+        return options.hasSet();
+    }
+
+    @Override
+    boolean mayCreate(Message record) {
+        return options.mayWrite(Ownership.ofRecord(record));
+    }
+
+    @Override
+    List<Kept> skipCreation(Message record) {
+        if (record instanceof Peer peer) {
+            absentPeers.add(peer.getId());
+        }
+        return List.of(new Kept(Ownership.ofRecord(record), new Difference("exists", "false", "true")));
+    }
+
+    @Override
+    Message forCreation(Message record) {
+        Message created = record instanceof Shard shard && refersToAbsentPeer(shard)
+                ? shard.toBuilder().clearOwnerNodeId().clearLeaderId().build()
+                : record;
+        return hasSet() && Ownership.ofRecord(record) == Owner.FILE
+                ? Ownership.withSet(created, options.set())
+                : created;
+    }
+
+    private boolean refersToAbsentPeer(Shard shard) {
+        return absentPeers.contains(shard.getOwnerNodeId()) || absentPeers.contains(shard.getLeaderId());
+    }
+
+    @Override
+    Plan plan(RecordAdapter adapter, Message fileRecord, Message storedRecord) {
+        Owner storedOwner = Ownership.ofRecord(storedRecord);
+        Owner recordOwner = storedOwner == Owner.FILE ? Ownership.ofRecord(fileRecord) : storedOwner;
+        boolean hasProcess = Ownership.isHeld(storedRecord)
+                || (fileRecord instanceof Shard shard
+                        && (autoBalancedNamespaces.contains(shard.getNamespace()) || refersToAbsentPeer(shard)));
+        Message current = adapter.withoutServerFields(storedRecord);
+        Message record = Ownership.withSet(fileRecord, setFor(fileRecord, current, recordOwner));
+        Message normalized = adapter.normalized(record, current, autoBalancedNamespaces);
+
+        Message.Builder desired = normalized.toBuilder();
+        List<Kept> kept = new ArrayList<>();
+        List<Difference> undone = new ArrayList<>();
+        for (FieldDescriptor field : record.getDescriptorForType().getFields()) {
+            Owner owner = Ownership.ofField(field, recordOwner, hasProcess);
+            if (owner == Owner.FILE) {
+                continue;
+            }
+            boolean isOmittedState = Ownership.isState(field) && !record.hasField(field);
+            if (!options.mayWrite(owner) || (isOmittedState && hasSet())) {
+                copy(field, current, desired);
+            }
+            if (!isOmittedState) {
+                differences(field, desired.build(), record)
+                        .forEach(difference -> kept.add(new Kept(owner, difference)));
+            }
+            if (owner == Owner.OPERATOR && !options.overrides().contains(owner)) {
+                differences(field, current, desired.build()).stream()
+                        .filter(ApplyRules::undoesAction)
+                        .forEach(undone::add);
+            }
+        }
+        return new Plan(desired.build(), kept, undone, recordOwner != Owner.FILE);
+    }
+
+    /** Returns the set to which the record should belong, or "". A plain apply does not take it out of its set. */
+    private String setFor(Message fileRecord, Message current, Owner recordOwner) {
+        String storedSet = Ownership.setOf(current);
+        if (!hasSet() || recordOwner != Owner.FILE) {
+            return Ownership.setOf(fileRecord).isEmpty() ? storedSet : Ownership.setOf(fileRecord);
+        }
+        if (!storedSet.isEmpty()
+                && !storedSet.equals(options.set())
+                && !options.overrides().contains(Owner.SET)) {
+            throw SetErrors.belongsToAnotherSet(storedSet);
+        }
+        return options.set();
+    }
+
+    /** Taking an active record out of service, or giving a shard its first owner, is an action of its own. */
+    private static boolean undoesAction(Difference change) {
+        return change.before() == null
+                ? change.field().equals("ready")
+                : !change.before().equals("\"active\"");
+    }
+
+    /** Compares one field of two records. */
+    private static List<Difference> differences(FieldDescriptor field, Message before, Message after) {
+        if (before.getField(field).equals(after.getField(field))) {
+            return List.of();
+        }
+        return Difference.between(before, copy(field, after, before.toBuilder()).build());
+    }
+
+    private static Message.Builder copy(FieldDescriptor field, Message from, Message.Builder to) {
+        return field.isRepeated() || from.hasField(field)
+                ? to.setField(field, from.getField(field))
+                : to.clearField(field);
+    }
+}

@@ -1,0 +1,139 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.ListValue;
+import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.Etags;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigMutationResponse;
+import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.adapters.Ownership;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.adapters.RecordAdapters;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The config document {@code SET.applyset}, which lists the names of a set's records by kind, like the parent object of
+ * an ApplySet in Kubernetes. The labels on the records would not be enough, because a limited credential may write
+ * kinds of records that it may not list. Not thread-safe.
+ */
+final class SetInventory {
+    private final RecordClient client;
+    private final MutationOptions options;
+    private final String set;
+
+    /** The document as it was last read or written. It has no revision if it does not exist. */
+    private ConfigDocument stored;
+
+    private final Struct.Builder lists;
+
+    /** Reads the set's inventory. */
+    SetInventory(RecordClient client, MutationOptions options, String set) {
+        this.client = client;
+        this.options = options;
+        this.set = set;
+        this.stored = read();
+        this.lists = stored.getDocument().toBuilder();
+    }
+
+    String documentName() {
+        return set + ".applyset";
+    }
+
+    SortedSet<String> names(RecordAdapter kind) {
+        SortedSet<String> names = new TreeSet<>();
+        lists.getFieldsOrDefault(kind.key(), Value.getDefaultInstance())
+                .getListValue()
+                .getValuesList()
+                .forEach(name -> names.add(name.getStringValue()));
+        return names;
+    }
+
+    void add(RecordAdapter kind, Collection<String> added) {
+        SortedSet<String> names = names(kind);
+        names.addAll(added);
+        put(kind, names);
+    }
+
+    void remove(RecordAdapter kind, Collection<String> removed) {
+        SortedSet<String> names = names(kind);
+        removed.forEach(names::remove);
+        put(kind, names);
+    }
+
+    private void put(RecordAdapter kind, SortedSet<String> names) {
+        ListValue.Builder list = ListValue.newBuilder();
+        names.forEach(name -> list.addValuesBuilder().setStringValue(name));
+        if (names.isEmpty()) {
+            lists.removeFields(kind.key());
+        } else {
+            lists.putFields(kind.key(), Value.newBuilder().setListValue(list).build());
+        }
+    }
+
+    /** Writes the lists if they have changed. It fails if another apply has written them since they were read. */
+    void save() {
+        if (lists.build().equals(stored.getDocument())) {
+            return;
+        }
+        ConfigDocument.Builder desired =
+                stored.toBuilder().setName(documentName()).setDocument(lists);
+        desired.getMetaBuilder().putLabels(Ownership.INVENTORY_LABEL, set);
+        Message request = Objects.requireNonNull(RecordAdapters.CONFIG.updateRequest(desired.build(), stored));
+        MutationOptions.Builder conditional = stored.hasMeta()
+                ? options.toBuilder().setIfMatch(Etags.etagOf(stored.getMeta()))
+                : options.toBuilder().setIfNoneMatch("*");
+        try {
+            Message response = await(client.send(request, conditional.build()));
+            if (!options.getDryRun()) {
+                stored = ((ConfigMutationResponse) response).getConfig();
+            }
+        } catch (RegistryException e) {
+            throw e.code() == ErrorCode.REVISION_MISMATCH || e.code() == ErrorCode.ALREADY_EXISTS
+                    ? SetErrors.changedConcurrently(set)
+                    : SetErrors.inventoryFailed(documentName(), e);
+        }
+    }
+
+    /** Throws if another apply has written the inventory since this one read or wrote it. */
+    void requireUnchanged() {
+        if (read().getMeta().getModRevision() != stored.getMeta().getModRevision()) {
+            throw SetErrors.changedConcurrently(set);
+        }
+    }
+
+    private ConfigDocument read() {
+        ConfigDocument document;
+        try {
+            document = (ConfigDocument)
+                    await(client.get(RecordAdapters.CONFIG, RecordAdapters.CONFIG.recordNamed(documentName())));
+        } catch (RegistryException e) {
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return ConfigDocument.getDefaultInstance();
+            }
+            throw SetErrors.inventoryFailed(documentName(), e);
+        }
+        if (!document.getMeta()
+                .getLabelsOrDefault(Ownership.INVENTORY_LABEL, "")
+                .equals(set)) {
+            throw SetErrors.notAnInventory(documentName(), set);
+        }
+        return document;
+    }
+
+    private static Message await(CompletableFuture<Message> call) {
+        try {
+            return call.join();
+        } catch (CompletionException e) {
+            throw new RegistryException(Importer.detail(e));
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Message;
+import io.omnirelay.cli.adapters.Owner;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides which parts of a file's record the {@link Importer} writes. This class writes all of them, as
+ * {@code mesh import} does. Thread-safe.
+ */
+public sealed class WriteRules permits ApplyRules {
+    final Set<String> autoBalancedNamespaces;
+
+    /**
+     * What an existing record should become.
+     *
+     * @param desired the record to store, without server-managed fields
+     * @param kept the differences from the file that remain
+     * @param undone the changes that undo an operator's action
+     * @param isForeign true if the record as a whole does not belong to the files
+     */
+    record Plan(Message desired, List<Kept> kept, List<Difference> undone, boolean isForeign) {}
+
+    /** A difference that is not applied, because the field has another owner than the file. */
+    public record Kept(Owner owner, Difference difference) {}
+
+    /** @param autoBalancedNamespaces the namespaces in which the registry assigns owners, so that shards keep theirs */
+    public WriteRules(Set<String> autoBalancedNamespaces) {
+        this.autoBalancedNamespaces = autoBalancedNamespaces;
+    }
+
+    /** Returns true if an update must fail when the record has changed since it was read. */
+    boolean updatesConditionally() {
+        return false;
+    }
+
+    /** Returns true if the records are applied as a named set. */
+    boolean hasSet() {
+        return false;
+    }
+
+    boolean mayCreate(Message record) {
+        return true;
+    }
+
+    /** Notes that a record is missing and may not be created. Returns that difference. */
+    List<Kept> skipCreation(Message record) {
+        return List.of();
+    }
+
+    /** Returns the record as it should be created. */
+    Message forCreation(Message record) {
+        return record;
+    }
+
+    Plan plan(RecordAdapter adapter, Message record, Message storedRecord) {
+        Message desired = adapter.normalized(record, adapter.withoutServerFields(storedRecord), autoBalancedNamespaces);
+        return new Plan(desired, List.of(), List.of(), false);
+    }
+}

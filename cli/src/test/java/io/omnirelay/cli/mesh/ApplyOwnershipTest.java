@@ -1,0 +1,92 @@
+package io.omnirelay.cli.mesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.RegisterPeerRequest;
+import io.omnirelay.cli.Cli;
+import org.junit.jupiter.api.Test;
+
+class ApplyOwnershipTest extends ApplyFixture {
+    private void register(String id, String zone) {
+        registry.answer(RegisterPeerRequest.newBuilder()
+                .setPeer(Peer.newBuilder().setId(id).setZone(zone))
+                .setLeaseTtl(Durations.fromSeconds(600))
+                .setReplace(true)
+                .build());
+    }
+
+    @Test
+    void oldExport_neitherOverwritesNorRevivesAProcess_unlessOverridden() {
+        register("moved", "old");
+        register("gone", "old");
+        piped("apply", "shards: [{namespace: n, shardId: s, ownerNodeId: gone}]");
+        String export = mesh("export");
+        register("moved", "new");
+        mesh("shards delete n s --yes");
+        mesh("peers deregister gone --yes");
+
+        Cli.Result applied = piped("apply", export);
+
+        assertThat(applied.out()).startsWith("""
+                + shard n/s
+                ! peer gone
+                    exists: false is kept, because the process owns it; the file has true
+                ! peer moved
+                    zone: "new" is kept, because the process owns it; the file has "old"
+                1 created, 0 changed, 0 unchanged, 2 skipped, 0 failed""");
+        assertThat(mesh("export")).contains("zone: new").doesNotContain("gone");
+        Cli.Result diff = piped("diff --json", export);
+        assertThat(diff.exitCode()).isEqualTo(1);
+        assertThat(diff.out()).contains("\"kept\"", "\"owner\": \"process\"", "ownerNodeId");
+
+        assertThat(piped("apply --override process", export).out()).contains("1 created, 2 changed");
+        assertThat(mesh("export")).isEqualTo(export);
+    }
+
+    @Test
+    void processThatRegistersDuringAnApply_isNotOverwritten() {
+        piped("apply", "peers: [{id: p, zone: a}]");
+        before("UpdatePeer", () -> register("p", "own"));
+
+        assertThat(piped("apply", "peers: [{id: p, zone: b}]").out()).contains("1 skipped, 0 failed");
+        assertThat(mesh("export")).contains("zone: own");
+    }
+
+    @Test
+    void cordon_isKeptByASet_andLiftedByAPlainApplyWithAWarning() {
+        String records = "peers: [{id: p, adminState: active}]";
+        piped("apply --set a", records);
+        mesh("peers cordon p");
+
+        Cli.Result diff = piped("diff --set a", records);
+        assertThat(diff.exitCode()).isZero();
+        assertThat(diff.out()).contains("adminState: \"cordoned\" is kept, because the operator owns it");
+        assertThat(piped("diff --set a --override operator", records).exitCode())
+                .isEqualTo(1);
+
+        assertThat(piped("apply", records).err()).contains("warning: the file undoes an operator's action on peer p");
+        assertThat(mesh("export")).contains("adminState: active", "meshkit.io/set");
+        assertThat(piped("apply", records.replace("active", "cordoned")).err()).isEmpty();
+    }
+
+    @Test
+    void exportForGit_hasOnlyWhatFilesOwn() {
+        piped("apply --set a", """
+                clusters: [{id: eu, region: r, owners: [o], state: active, ready: true}]
+                peers: [{id: db, adminState: cordoned}]
+                shards: [{namespace: n, shardId: s, ownerNodeId: db, status: paused}]
+                """);
+        register("web", "z");
+        register("stopped", "z");
+        mesh("peers leave stopped --yes");
+
+        String export = mesh("export --for-git");
+
+        assertThat(export)
+                .contains("id: eu", "id: db", "shardId: s")
+                .doesNotContain("state", "State", "ready", "status", "ownerNodeId", "web", "stopped", "set");
+        assertThat(piped("diff --set a --prune", export).out()).startsWith("would be: 0 created, 0 changed, 3 unch");
+    }
+}
