@@ -10,6 +10,7 @@ import picocli.CommandLine.ParameterException;
 /** The errors of the command line itself, as opposed to those of a particular command. */
 final class CommandLineErrors {
     private static final String DEBUG_HINT = "Set OMNIRELAY_DEBUG=1 to see the stack trace.";
+    private static final String UNSET_HINT = "If it comes from a variable, check that the variable is set.";
 
     private CommandLineErrors() {}
 
@@ -20,6 +21,18 @@ final class CommandLineErrors {
                         String.valueOf(error.getMessage()),
                         suggestion + "See " + command + " --help")
                 .build();
+    }
+
+    static RegistryException emptyValue(String argument) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST, argument + " is empty", "Specify a value. " + UNSET_HINT);
+    }
+
+    static RegistryException incompleteSelector(String option, String selector) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                option + ": '" + selector + "' has an empty condition, or no value after !=",
+                "Complete the selector. " + UNSET_HINT);
     }
 
     static RegistryException unsupportedShell(String shell) {

@@ -1,6 +1,5 @@
 package io.omnirelay.cli;
 
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.output.JsonPathOutput;
@@ -15,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.ExecutionException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -116,21 +114,16 @@ final class CommonOptions {
                     .flatMap(level -> level.getCommandSpec().mixins().values().stream())
                     .map(CommandSpec::userObject)
                     .filter(GlobalOptions.class::isInstance)
-                    .forEach(options -> checkFormat((GlobalOptions) options, command, streams));
+                    .forEach(options -> checkFormat((GlobalOptions) options, streams));
         }
     }
 
     /** Validates the output format up front, so that no change is made whose result cannot then be printed. */
-    private static void checkFormat(GlobalOptions options, CommandSpec command, Streams streams) {
-        try {
-            options.format();
-            JsonPathTemplate template = options.template();
-            if (template != null && streams.out() instanceof JsonPathOutput out) {
-                out.setTemplate(template);
-            }
-        } catch (RegistryException e) {
-            // picocli passes only an ExecutionException to the execution exception handler.
-            throw new ExecutionException(command.commandLine(), String.valueOf(e.getMessage()), e);
+    private static void checkFormat(GlobalOptions options, Streams streams) {
+        options.format();
+        JsonPathTemplate template = options.template();
+        if (template != null && streams.out() instanceof JsonPathOutput out) {
+            out.setTemplate(template);
         }
     }
 }

@@ -39,11 +39,13 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExecutionException;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.IFactory;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
@@ -268,14 +270,24 @@ public final class Main implements HelpPageWriter {
         root.setAllowOptionsAsOptionParameters(true);
         root.setAllowSubcommandsAsOptionParameters(true);
         root.setExecutionStrategy(parseResult -> {
-            UnixCommands.check(parseResult);
-            CommonOptions.check(parseResult, streams);
+            checkBeforeRunning(parseResult, streams);
             return new CommandLine.RunLast().execute(parseResult);
         });
         root.setParameterExceptionHandler((e, args) -> printUsageError(e, args, streams));
         root.setExecutionExceptionHandler((e, command, parseResult) ->
                 printFailure(e, command.getCommandSpec(), isJson(parseResult.originalArgs()), streams));
         return root;
+    }
+
+    private static void checkBeforeRunning(ParseResult parseResult, Streams streams) {
+        try {
+            UnixCommands.check(parseResult);
+            EmptyValues.check(parseResult);
+            CommonOptions.check(parseResult, streams);
+        } catch (RegistryException e) {
+            // picocli passes only an ExecutionException to the execution exception handler.
+            throw new ExecutionException(parseResult.asCommandLineList().getLast(), String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static PrintWriter writer(PrintStream stream) {

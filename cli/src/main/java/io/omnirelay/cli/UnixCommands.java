@@ -1,12 +1,10 @@
 package io.omnirelay.cli;
 
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.platform.Platform;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine;
-import picocli.CommandLine.ExecutionException;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -32,13 +30,7 @@ final class UnixCommands {
 
     /** Refuses the command if it cannot run on this system. */
     static void check(ParseResult parseResult) {
-        CommandLine command = parseResult.asCommandLineList().getLast();
-        try {
-            featureThatNeedsUnix(command).ifPresent(Platform::requireUnix);
-        } catch (RegistryException e) {
-            // picocli passes only an ExecutionException to the execution exception handler.
-            throw new ExecutionException(command, String.valueOf(e.getMessage()), e);
-        }
+        featureThatNeedsUnix(parseResult.asCommandLineList().getLast()).ifPresent(Platform::requireUnix);
     }
 
     /** Returns the name of the parsed command, or of its option, if that needs a Unix system. */

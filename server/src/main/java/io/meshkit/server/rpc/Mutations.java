@@ -263,6 +263,7 @@ public final class Mutations {
             throw new RegistryException(problem);
         });
         ConfigSyntax.check(request);
+        BlankSelectors.check(request);
         return command;
     }
 

@@ -41,6 +41,13 @@ final class RpcErrors {
                 "Split the request, or raise limits.request-bytes-max (at most 2 MiB) on every node.");
     }
 
+    static RegistryException blankSelector(String field) {
+        return invalid(
+                field,
+                field + " has only whitespace",
+                "Specify at least one condition, or omit it to match all labels.");
+    }
+
     static RegistryException readTooLarge(long bytesMax) {
         return RegistryException.of(
                 ErrorCode.LIMIT_EXCEEDED,
