@@ -22,6 +22,8 @@ final class EveryCommand {
             "mesh peers update a --zone z",
             "mesh peers label a k=v old-",
             "mesh peers drain a --yes",
+            "mesh peers resume a",
+            "mesh shards delete n s --yes",
             "mesh clusters update c --priority 0 --ticket t",
             "mesh shards set-status n s paused",
             "mesh shards create n --count 2",

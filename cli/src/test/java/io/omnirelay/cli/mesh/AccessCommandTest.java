@@ -273,7 +273,8 @@ class AccessCommandTest {
                         .setRevoked(3)
                         .setResult(MutationResult.newBuilder().setChanged(true).setRevision(43))
                         .build());
-        assertThat(out("mesh access tokens revoke-batch night --yes --reason leaked"))
+        assertThat(run("mesh access tokens revoke-batch night --yes --reason leaked")
+                        .out())
                 .isEqualTo("changed, revision 43\ntokens of the batch: 3\n");
         RevokeTokenBatchRequest request =
                 (RevokeTokenBatchRequest) registry.requests("RevokeTokenBatch").get(0);
@@ -508,9 +509,11 @@ class AccessCommandTest {
         assertThat(run("mesh access " + command).err()).contains("--yes");
         assertThat(cli.typing("y\n").run(("mesh access " + command).split(" ")).exitCode())
                 .isEqualTo(2);
-        assertThat(registry.calls()).isEmpty();
+        assertThat(registry.calls()).allMatch(call -> call.method().equals("ListTokens"));
         assertThat(cli.typing("x\n").run(("mesh access " + command).split(" ")).exitCode())
                 .isZero();
-        assertThat(registry.calls()).hasSize(1);
+        assertThat(registry.calls())
+                .filteredOn(call -> !call.method().equals("ListTokens"))
+                .hasSize(1);
     }
 }

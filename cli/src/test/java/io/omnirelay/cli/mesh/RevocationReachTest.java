@@ -105,7 +105,7 @@ class RevocationReachTest {
         if (warns) {
             assertThat(result.err()).contains("may not reach us.", "omnirelay mesh " + command + " --context");
         } else {
-            assertThat(result.err()).isEmpty();
+            assertThat(result.err()).doesNotContain("warning");
         }
     }
 

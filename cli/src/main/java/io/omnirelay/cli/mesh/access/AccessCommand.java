@@ -10,6 +10,7 @@ import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
@@ -60,7 +61,9 @@ public final class AccessCommand {
         return new PrincipalAccess(mesh).show(principal);
     }
 
-    @Command(description = "Revokes all access of a principal: first the bindings that name it, then its tokens.")
+    @Command(
+            description = "Revokes all access of a principal: first the bindings that name it, then its tokens.",
+            footer = {"", BulkChange.IDEMPOTENT_HELP})
     int end(
             @Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL_HELP) String principal,
             @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,

@@ -57,7 +57,8 @@ final class AccessErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "--cluster cannot be used with --as service or --as worker",
-                "To limit access to a cluster, use: omnirelay mesh access bindings grant");
+                "To limit access to a cluster, use:"
+                        + " omnirelay mesh access bindings grant --principal NAME --role ROLE --cluster ID");
     }
 
     static RegistryException contextNotWritable(Path directory, IOException cause) {

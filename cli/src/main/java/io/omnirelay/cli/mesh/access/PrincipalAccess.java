@@ -16,6 +16,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RevokeAccessRequest;
 import io.meshkit.v1.RevokeTokenRequest;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.RevocationReach;
@@ -49,7 +50,7 @@ final class PrincipalAccess {
         this.mesh = mesh;
     }
 
-    private static List<Binding> listBindings(MeshKitClient client, String principal) {
+    static List<Binding> listBindings(MeshKitClient client, String principal) {
         return client.access()
                 .bindings(
                         ListBindingsRequest.newBuilder().setPrincipal(principal).build())
@@ -94,6 +95,12 @@ final class PrincipalAccess {
     /** Revokes the principal's bindings and then its tokens, so that access ends as early as possible. */
     int revokeAll(String principal, boolean force, MutationFlags flags) {
         Streams streams = mesh.streams();
+        BulkChange.countAndAnnounce(
+                mesh,
+                session -> describeAccess(
+                        principal,
+                        listBindings(session.client(), principal).size(),
+                        listTokens(session.client(), principal).size()));
         flags.confirm("revoke all access of", principal, streams);
         // These are several mutations, which cannot share a request id.
         MutationOptions options = flags.options().toBuilder().clearRequestId().build();
@@ -143,18 +150,19 @@ final class PrincipalAccess {
             }
             streams.out()
                     .println((flags.changesNothing() ? "dry run, would revoke " : "revoked ")
-                            + bindingCount
-                            + (bindingCount == 1 ? " binding and " : " bindings and ")
-                            + tokenIds.size()
-                            + (tokenIds.size() == 1 ? " token of " : " tokens of ")
-                            + principal);
+                            + describeAccess(principal, bindingCount, tokenIds.size()));
             reach.warn(RevocationReach.Target.MATCHING_CREDENTIALS, "access end", principal);
             if (bindingFailure != null) {
                 streams.note("bindings of " + principal + " may remain. Repeat the command to revoke them.");
                 throw bindingFailure;
             }
+            BulkChange.noteIfNone(bindingCount + tokenIds.size(), "bindings or tokens of " + principal, streams);
         }
         return 0;
+    }
+
+    private static String describeAccess(String principal, int bindings, int tokens) {
+        return BulkChange.count(bindings, "binding") + " and " + BulkChange.count(tokens, "token") + " of " + principal;
     }
 
     /**

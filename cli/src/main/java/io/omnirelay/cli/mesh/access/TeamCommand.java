@@ -5,6 +5,7 @@ import com.google.protobuf.util.Timestamps;
 import io.meshkit.client.ClientContext;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.AccessServiceGrpc;
+import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssueTokenRequest;
@@ -21,8 +22,11 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.doctor.IsolationChecks;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.TokenIssuer;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
+import io.omnirelay.cli.output.ShellWord;
+import io.omnirelay.cli.output.Streams;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
@@ -140,6 +144,15 @@ public final class TeamCommand implements Callable<Integer> {
     boolean renewable;
 
     @Option(
+            names = "--replace",
+            description = "Revoke the principal's earlier bindings, so that all of its tokens have only this access."
+                    + " Default: add to them.")
+    boolean replace;
+
+    @Option(names = "--dry-run", description = "Show the bindings that would result, without changing anything.")
+    boolean dryRun;
+
+    @Option(
             names = "--context-out",
             paramLabel = "DIR",
             required = true,
@@ -166,46 +179,79 @@ public final class TeamCommand implements Callable<Integer> {
                 ContextResolver.resolve(accessCommand.mesh.global().context(), accessCommand.mesh.streams())
                         .requireReadable());
         Path target = directory.toAbsolutePath().normalize();
+        Streams streams = accessCommand.mesh.streams();
         try (Session session = accessCommand.mesh.session()) {
-            List<Binding> bindings = buildBindings(session);
+            List<Binding> templates = buildBindings(session);
             // Warn or fail if a service selects peers by labels alone, which would defeat a binding's limit to certain
             // roles.
-            IsolationChecks.checkBeforeGrant(session, bindings, accessCommand.mesh.streams()::note);
+            IsolationChecks.checkBeforeGrant(session, templates, streams::note);
             boolean isRenewable = shouldBeRenewable(session);
             requireWritable(target);
             // The expiry of a renewable token limits the access, so its bindings need none.
-            grant(session, bindings, isRenewable ? null : validity);
-            IssueTokenResponse response = session.call(
-                    AccessServiceGrpc.getIssueTokenMethod(),
-                    IssueTokenRequest.newBuilder()
-                            .setPrincipal(principal)
-                            .setTtl(Durations.fromMillis(validity.toMillis()))
-                            .setRenewable(isRenewable)
-                            .setDescription(PrincipalAccess.GRANT_MARKER
-                                    + (accessKind == null ? " --lock" : " --as " + accessKind))
-                            .build(),
-                    options());
-            try {
-                writeConnectionFiles(target, adminContext, response.getSecret());
-            } catch (IOException e) {
-                session.call(
-                        AccessServiceGrpc.getRevokeTokenMethod(),
-                        RevokeTokenRequest.newBuilder()
-                                .setId(response.getToken().getId())
-                                .build(),
-                        TokenIssuer.REVOKE_OPTIONS);
-                throw AccessErrors.contextNotWritable(directory, e);
+            List<Binding> rights = setRights(session, forPrincipal(session, templates, isRenewable ? null : validity));
+            if (dryRun) {
+                streams.out().println("dry run, " + principal + " would get a token, and have these bindings:");
+            } else {
+                AccessToken token = issueToken(session, validity, isRenewable, adminContext, target);
+                streams.out()
+                        .println(principal + " may connect until " + Timestamps.toString(token.getExpiresAt())
+                                + ": omnirelay mesh whoami --context " + ShellWord.quote(target.toString()));
+                streams.out().println(AccessTexts.describeRenewal(token));
             }
-            accessCommand
-                    .mesh
-                    .streams()
-                    .out()
-                    .println(principal + " may connect until "
-                            + Timestamps.toString(response.getToken().getExpiresAt()) + ": omnirelay mesh --context "
-                            + target);
-            accessCommand.mesh.streams().out().println(AccessTexts.describeRenewal(response.getToken()));
+            AccessTexts.BINDINGS.print(rights, streams);
         }
         return 0;
+    }
+
+    /**
+     * Creates the bindings, and revokes the earlier ones for {@code --replace}. This precedes the token, so that a
+     * failure leaves no credential with more rights than were meant.
+     *
+     * @return all bindings that the principal has afterwards
+     */
+    private List<Binding> setRights(Session session, List<Binding> bindings) {
+        Streams streams = accessCommand.mesh.streams();
+        EarlierBindings earlier = EarlierBindings.find(session, principal, bindings, replace, streams);
+        if (replace) {
+            BulkChange.announce(
+                    BulkChange.count(earlier.all().size(), "earlier binding") + " of " + principal, streams);
+        }
+        List<Binding> rights = new ArrayList<>(grant(session, bindings));
+        EarlierBindings remaining = earlier.without(rights);
+        if (replace) {
+            remaining.revoke(options());
+        } else {
+            remaining.warnOfOtherRights(principal, streams);
+            rights.addAll(remaining.all());
+        }
+        return rights;
+    }
+
+    /** Issues the token and writes the connection files. If that fails, the token is revoked. */
+    private AccessToken issueToken(
+            Session session, Duration validity, boolean isRenewable, ClientContext adminContext, Path target) {
+        IssueTokenResponse response = session.call(
+                AccessServiceGrpc.getIssueTokenMethod(),
+                IssueTokenRequest.newBuilder()
+                        .setPrincipal(principal)
+                        .setTtl(Durations.fromMillis(validity.toMillis()))
+                        .setRenewable(isRenewable)
+                        .setDescription(
+                                PrincipalAccess.GRANT_MARKER + (accessKind == null ? " --lock" : " --as " + accessKind))
+                        .build(),
+                options());
+        try {
+            writeConnectionFiles(target, adminContext, response.getSecret());
+        } catch (IOException e) {
+            session.call(
+                    AccessServiceGrpc.getRevokeTokenMethod(),
+                    RevokeTokenRequest.newBuilder()
+                            .setId(response.getToken().getId())
+                            .build(),
+                    TokenIssuer.REVOKE_OPTIONS);
+            throw AccessErrors.contextNotWritable(directory, e);
+        }
+        return response.getToken();
     }
 
     private boolean shouldBeRenewable(Session session) {
@@ -226,6 +272,7 @@ public final class TeamCommand implements Callable<Integer> {
         return MutationOptions.newBuilder()
                 .setReason(reason)
                 .setChangeTicket(ticket)
+                .setDryRun(dryRun)
                 .build();
     }
 
@@ -352,26 +399,34 @@ public final class TeamCommand implements Callable<Integer> {
         return bindings;
     }
 
-    private void grant(Session session, List<Binding> bindings, @Nullable Duration validity) {
+    private List<Binding> forPrincipal(Session session, List<Binding> templates, @Nullable Duration validity) {
+        Binding.Builder commonFields = Binding.newBuilder().setPrincipal(principal);
+        if (validity != null) {
+            commonFields.setExpiresAt(session.clock().fromNow(validity));
+        }
+        return templates.stream()
+                .map(template ->
+                        template.toBuilder().mergeFrom(commonFields.build()).build())
+                .toList();
+    }
+
+    /** Returns the bindings with their ids. */
+    private List<Binding> grant(Session session, List<Binding> bindings) {
         if (accessKind == AccessKind.auditor) {
             session.call(
                     AccessServiceGrpc.getPutRoleMethod(),
                     PutRoleRequest.newBuilder().setRole(AUDITOR).build(),
                     options());
+            if (dryRun) {
+                // The registry would refuse them if the role does not exist yet.
+                return bindings;
+            }
         }
-        Binding.Builder commonFields = Binding.newBuilder().setPrincipal(principal);
-        if (validity != null) {
-            commonFields.setExpiresAt(session.clock().fromNow(validity));
-        }
-        for (Binding binding : bindings) {
-            grant(session, binding.toBuilder().mergeFrom(commonFields.build()).build());
-        }
-    }
-
-    private void grant(Session session, Binding binding) {
-        session.call(
-                AccessServiceGrpc.getGrantAccessMethod(),
-                GrantAccessRequest.newBuilder().setBinding(binding).build(),
-                options());
+        return bindings.stream()
+                .map(binding ->
+                        GrantAccessRequest.newBuilder().setBinding(binding).build())
+                .map(request -> session.call(AccessServiceGrpc.getGrantAccessMethod(), request, options())
+                        .getBinding())
+                .toList();
     }
 }

@@ -16,6 +16,7 @@ import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.RevocationReach.Target;
@@ -250,12 +251,21 @@ public final class TokensCommand {
                 (response, reach) -> reach.warn(Target.ONE_CREDENTIAL, "access tokens revoke", id));
     }
 
-    @Command(name = "revoke-batch", description = "Revokes all tokens of a batch in one revision.")
+    @Command(
+            name = "revoke-batch",
+            description = "Revokes all tokens of a batch in one revision.",
+            footer = {"", BulkChange.IDEMPOTENT_HELP})
     int revokeBatch(
             @Parameters(paramLabel = "BATCH", description = "The batch name that was used with issue --batch.")
                     String batch,
             @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
             @Mixin MutationFlags flags) {
+        ListTokensRequest ofBatch =
+                ListTokensRequest.newBuilder().setBatchId(batch).build();
+        BulkChange.countAndAnnounce(
+                access.mesh,
+                session -> BulkChange.count(
+                                session.client().access().tokens(ofBatch).count(), "token") + " of the batch " + batch);
         flags.confirm("revoke", batch, access.mesh.streams());
         return access.mesh.revokeCredentials(
                 AccessServiceGrpc.getRevokeTokenBatchMethod(),
@@ -268,6 +278,7 @@ public final class TokensCommand {
                     if (access.mesh.global().format() == Format.TABLE) {
                         access.mesh.streams().out().println("tokens of the batch: " + response.getRevoked());
                     }
+                    BulkChange.noteIfNone(response.getRevoked(), "tokens of the batch " + batch, access.mesh.streams());
                     reach.warn(Target.MATCHING_CREDENTIALS, "access tokens revoke-batch", batch);
                 });
     }

@@ -20,6 +20,7 @@ import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
@@ -296,7 +297,8 @@ public final class BootstrapCommand {
                 "Revokes a join token, or a whole batch in one revision, immediately on every node.",
                 "Certificates issued with it stay valid, but those of a revoked batch cannot be renewed. See"
                         + " revoke-certificate."
-            })
+            },
+            footer = {"", "With --batch: " + BulkChange.IDEMPOTENT_HELP})
     int revokeToken(
             @Parameters(paramLabel = "ID", arity = "0..1", description = ID_HELP) @Nullable String id,
             @Option(names = "--batch", paramLabel = "ID", description = "Revoke all tokens of this batch instead.")
@@ -314,6 +316,7 @@ public final class BootstrapCommand {
         if (id != null || batch == null) {
             throw CertificateErrors.invalidTokenSelection();
         }
+        BulkChange.countAndAnnounce(mesh, session -> countJoinTokens(session, batch) + " of the batch " + batch);
         flags.confirm("revoke", batch, mesh.streams());
         return mesh.revokeCredentials(
                 BootstrapServiceGrpc.getRevokeJoinTokenBatchMethod(),
@@ -323,8 +326,20 @@ public final class BootstrapCommand {
                     if (mesh.global().format() == Format.TABLE) {
                         mesh.streams().out().println("tokens of the batch: " + response.getRevoked());
                     }
+                    BulkChange.noteIfNone(
+                            response.getRevoked(), "join tokens to revoke in the batch " + batch, mesh.streams());
                     reach.warn(Target.JOIN_TOKENS, "bootstrap revoke-token --batch", batch);
                 });
+    }
+
+    /** Returns a text with the number of the batch's join tokens that are not revoked yet. */
+    static String countJoinTokens(Session session, String batch) {
+        long count = session.client()
+                .bootstrap()
+                .tokens(ListJoinTokensRequest.newBuilder().setBatchId(batch).build())
+                .filter(token -> !token.hasRevokedAt())
+                .count();
+        return BulkChange.count(count, "join token");
     }
 
     @Command(description = "Lists the certificates issued for join tokens, in order of serial number.")

@@ -1,13 +1,18 @@
 package io.omnirelay.cli.mesh.certificates;
 
+import com.google.protobuf.util.Timestamps;
 import io.meshkit.v1.BootstrapServiceGrpc;
+import io.meshkit.v1.ListCertificatesRequest;
 import io.meshkit.v1.RevokeCertificatesRequest;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.RevocationReach.Target;
 import io.omnirelay.cli.output.Format;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,6 +70,9 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
     public Integer call() {
         RevokeCertificatesRequest request = buildRequest();
         MeshCommand mesh = bootstrap.mesh;
+        if (serial == null) {
+            BulkChange.countAndAnnounce(mesh, this::countAffected);
+        }
         flags.confirm("revoke", targetName(), mesh.streams());
         return mesh.revokeCredentials(
                 BootstrapServiceGrpc.getRevokeCertificatesMethod(), request, flags, (response, reach) -> {
@@ -81,6 +89,27 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
                         reach.warn(Target.ONE_CREDENTIAL, "bootstrap revoke-certificate", targetName());
                     }
                 });
+    }
+
+    private String countAffected(Session session) {
+        // The list filters only by a full SPIFFE id, so a path needs a search.
+        ListCertificatesRequest request = ListCertificatesRequest.newBuilder()
+                .setBatchId(Texts.orEmpty(batch))
+                .setSearch(Texts.orEmpty(spiffeId))
+                .build();
+        long count = session.client()
+                .bootstrap()
+                .certificates(request)
+                .filter(certificate -> spiffeId == null
+                        || certificate.getSpiffeId().matches("(spiffe://[^/]+/?)?" + Pattern.quote(spiffeId)))
+                .filter(certificate -> !certificate.hasRevokedAt()
+                        && Timestamps.toMillis(certificate.getExpiresAt())
+                                > session.clock().nowMs())
+                .count();
+        String certificates = BulkChange.count(count, "certificate");
+        return batch == null
+                ? certificates + " of " + spiffeId
+                : certificates + " and " + BootstrapCommand.countJoinTokens(session, batch) + " of the batch " + batch;
     }
 
     private RevokeCertificatesRequest buildRequest() {

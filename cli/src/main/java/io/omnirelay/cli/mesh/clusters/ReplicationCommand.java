@@ -20,6 +20,7 @@ import io.meshkit.v1.VerifyReplicationResponse;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.RevocationReach;
@@ -49,7 +50,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "replication",
         description = "Manages regions: quorums that replicate the same records and can fail over to each other.",
-        footer = {"", "To fail over: omnirelay mesh clusters promote REGION"},
+        footer = {"", "To fail over: omnirelay mesh clusters promote REGION --reason TEXT --ticket TICKET"},
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -160,7 +161,8 @@ public final class ReplicationCommand {
 
     @Command(
             description = "Detaches this quorum from replication: it keeps its records and accepts all writes."
-                    + " The primary must leave last.")
+                    + " The primary must leave last.",
+            footer = {"", BulkChange.IDEMPOTENT_HELP})
     int leave(@Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             Session home = sessions.home();
@@ -168,6 +170,8 @@ public final class ReplicationCommand {
             if (!region.isEmpty()) {
                 new RevocationReach(home, mesh.streams()).warnOfSeparation(region);
                 flags.confirm("detach", region, mesh.streams());
+            } else {
+                mesh.streams().note("found no replication to leave");
             }
             return printResponse(
                     mesh,

@@ -10,7 +10,10 @@ import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.ListLeasesRequest;
 import io.meshkit.v1.ReleaseExpiryGuardRequest;
+import io.meshkit.v1.ReleaseExpiryGuardResponse;
 import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -81,17 +84,35 @@ public final class LeasesCommand {
             name = "release-guard",
             description =
                     "Lets the leases that the mass-expiry guard holds back expire. Peers that send a keep-alive first"
-                            + " keep their leases.")
+                            + " keep their leases.",
+            footer = {"", BulkChange.IDEMPOTENT_HELP})
     int releaseGuard(
             @Option(
                             names = "--reason",
                             required = true,
                             paramLabel = "TEXT",
                             description = "Reason for the change, recorded in the audit history.")
-                    String reason) {
-        return mesh.show(
-                LeaseServiceGrpc.getReleaseExpiryGuardMethod(),
-                ReleaseExpiryGuardRequest.newBuilder().setReason(reason).build(),
-                response -> response);
+                    String reason,
+            @Option(names = "--dry-run", description = "Only count the leases that are held back.") boolean dryRun) {
+        BulkChange.countAndAnnounce(
+                mesh,
+                session -> BulkChange.count(
+                        session.call(
+                                        LeaseServiceGrpc.getGetLeaseSummaryMethod(),
+                                        GetLeaseSummaryRequest.getDefaultInstance())
+                                .getHeld(),
+                        "overdue lease"));
+        if (dryRun) {
+            mesh.textOut().println("dry run, would release the guard");
+            return 0;
+        }
+        try (Session session = mesh.session()) {
+            ReleaseExpiryGuardResponse response = session.call(
+                    LeaseServiceGrpc.getReleaseExpiryGuardMethod(),
+                    ReleaseExpiryGuardRequest.newBuilder().setReason(reason).build());
+            mesh.print(response, () -> mesh.printDetails(response));
+            BulkChange.noteIfNone(response.getReleased(), "overdue leases", mesh.streams());
+        }
+        return 0;
     }
 }

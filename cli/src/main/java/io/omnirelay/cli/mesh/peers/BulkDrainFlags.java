@@ -1,6 +1,7 @@
 package io.omnirelay.cli.mesh.peers;
 
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.ops.drain.FleetDrain;
 import io.omnirelay.cli.output.Streams;
@@ -67,33 +68,36 @@ final class BulkDrainFlags {
      * @throws io.meshkit.api.RegistryException INVALID_REQUEST if the options conflict
      */
     void validate(@Nullable String id, MutationFlags flags, Streams streams) {
+        requireIdOrSelector(id, selector, flags);
         if (selector == null) {
-            if (id == null) {
-                throw OptionValues.missing("ID", "a peer id, or --selector for several peers");
-            }
             if (resumesPeers() || resumedRunId != 0) {
                 throw OptionValues.missing(
                         "--selector", "--selector when you use --max-unavailable, --exec, --then-wait or --run");
             }
             return;
         }
-        if (id != null) {
-            throw OptionValues.conflict("a peer id", "--selector");
-        }
+
         if (maxUnavailable < 0) {
             throw OptionValues.invalid("--max-unavailable", Integer.toString(maxUnavailable), "1 or more");
         }
-        if (!flags.ifMatch.isEmpty()
-                || !flags.requestId.isEmpty()
-                || flags.requestApproval
-                || !flags.approval.isEmpty()) {
-            throw PeerErrors.selectorWithSingleChangeOptions();
-        }
+
         if (exec != null && thenWait) {
             throw OptionValues.conflict("--exec", "--then-wait");
         }
         if (resumesPeers() && exec == null && !streams.inTerminal() && !flags.dryRun) {
             throw PeerErrors.rollingDrainNeedsTerminal();
+        }
+    }
+
+    static void requireIdOrSelector(@Nullable String id, @Nullable String selector, MutationFlags flags) {
+        if (id == null && selector == null) {
+            throw OptionValues.missing("ID", "a peer id, or --selector for several peers");
+        }
+        if (id != null && selector != null) {
+            throw OptionValues.conflict("a peer id", "--selector");
+        }
+        if (selector != null) {
+            BulkChange.refuseSingleChangeOptions("--selector", flags);
         }
     }
 }

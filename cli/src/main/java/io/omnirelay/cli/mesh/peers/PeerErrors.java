@@ -15,7 +15,8 @@ final class PeerErrors {
 
     static RegistryException alreadyRegistered(RegistryException error) {
         return new RegistryException(error.detail().toBuilder()
-                .setHint("Add --replace to replace the peer. To change single fields, use: omnirelay mesh peers update")
+                .setHint("Add --replace to replace the peer. To change single fields, use for example:"
+                        + " omnirelay mesh peers update ID --zone ZONE")
                 .build());
     }
 
@@ -24,13 +25,6 @@ final class PeerErrors {
                 ErrorCode.INVALID_REQUEST,
                 "--leases supports only table output",
                 "Omit --json and --output, or omit --leases.");
-    }
-
-    static RegistryException selectorWithSingleChangeOptions() {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
-                "--selector cannot be used with --if-match, --request-id, --request-approval or --approval",
-                "These options apply to one change. Omit them, or specify a single peer.");
     }
 
     static RegistryException rollingDrainNeedsTerminal() {

@@ -28,6 +28,7 @@ import io.omnirelay.cli.common.Poller;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
@@ -36,6 +37,7 @@ import io.omnirelay.cli.mesh.WatchFlag;
 import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.mesh.watch.WatchedKind;
 import io.omnirelay.cli.ops.drain.FleetDrain;
+import io.omnirelay.cli.ops.drain.FleetResume;
 import io.omnirelay.cli.ops.drain.PeerDrain;
 import io.omnirelay.cli.output.Streams;
 import java.util.ArrayList;
@@ -257,23 +259,29 @@ public final class PeersCommand {
             FleetDrain drain = new FleetDrain(
                     session, plan, flags.options(), streams, mesh.global().timeout());
             List<String> peers = drain.select(selector);
+            confirmSelected("drain", selector, peers, flags);
             if (flags.dryRun) {
                 drain.dryRun(peers);
                 return 0;
             }
-            if (!peers.isEmpty()) {
-                streams.err()
-                        .println(
-                                peers.size() + (peers.size() == 1 ? " peer: " : " peers: ") + String.join(", ", peers));
-                streams.err().flush();
-                flags.confirm("drain", selector, streams);
-            }
             Optional<List<Peer>> drainedPeers = drain.run(peers, wait);
-            drainedPeers.ifPresent(currentPeers -> mesh.print(
-                    ListPeersResponse.newBuilder().addAllPeers(currentPeers).build(),
-                    () -> Tables.PEERS.print(currentPeers, streams)));
+            drainedPeers.ifPresent(this::print);
             return drainedPeers.isPresent() ? 0 : FleetDrain.EXIT_INTERRUPTED;
         }
+    }
+
+    private void confirmSelected(String verb, String selector, List<String> ids, MutationFlags flags) {
+        BulkChange.noteIfNone(ids.size(), "peers to " + verb + " among those that match " + selector, mesh.streams());
+        if (!ids.isEmpty()) {
+            BulkChange.announce(BulkChange.count(ids.size(), "peer") + ": " + String.join(", ", ids), mesh.streams());
+            flags.confirm(verb, selector, mesh.streams());
+        }
+    }
+
+    private void print(List<Peer> peers) {
+        mesh.print(
+                ListPeersResponse.newBuilder().addAllPeers(peers).build(),
+                () -> Tables.PEERS.print(peers, mesh.streams()));
     }
 
     private int drain(String id, boolean noWait, MutationFlags flags) {
@@ -313,11 +321,34 @@ public final class PeersCommand {
     }
 
     @Command(description = "Returns a draining or drained peer to service.")
-    int resume(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                PeerServiceGrpc.getResumePeerMethod(),
-                ResumePeerRequest.newBuilder().setId(id).build(),
-                flags);
+    int resume(
+            @Parameters(arity = "0..1", paramLabel = "ID", description = ID_HELP) @Nullable String id,
+            @Option(
+                            names = {"-l", "--selector"},
+                            paramLabel = "SELECTOR",
+                            description =
+                                    "Resume all draining and drained peers that match, as in drain. Quarantined peers are skipped.")
+                    @Nullable
+                    String selector,
+            @Mixin MutationFlags flags) {
+        BulkDrainFlags.requireIdOrSelector(id, selector, flags);
+        if (selector == null) {
+            return mesh.mutate(
+                    PeerServiceGrpc.getResumePeerMethod(),
+                    ResumePeerRequest.newBuilder().setId(Texts.orEmpty(id)).build(),
+                    flags);
+        }
+        try (Session session = mesh.session()) {
+            List<String> ids = FleetResume.select(session, selector, mesh.streams());
+            confirmSelected("resume", selector, ids, flags);
+            List<Peer> peers = FleetResume.run(session, ids, flags.options());
+            if (!flags.dryRun) {
+                print(peers);
+            } else if (!ids.isEmpty()) {
+                mesh.textOut().println("dry run, would resume " + String.join(", ", ids));
+            }
+        }
+        return 0;
     }
 
     @Command(description = "Takes a peer out of service immediately, until it is unquarantined.")

@@ -56,16 +56,18 @@ import picocli.CommandLine.ParentCommand;
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
 public final class ShardsCommand {
+    private static final String NAMESPACE_HELP = "The shard's namespace.";
+    private static final String SHARD_HELP = "The shard's id within the namespace.";
 
     @ParentCommand
     MeshCommand mesh;
 
     /** The two arguments that identify a shard. */
     static final class ShardId {
-        @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The shard's namespace.")
+        @Parameters(index = "0", paramLabel = "NAMESPACE", description = NAMESPACE_HELP)
         String namespace;
 
-        @Parameters(index = "1", paramLabel = "SHARD", description = "The shard's id within the namespace.")
+        @Parameters(index = "1", paramLabel = "SHARD", description = SHARD_HELP)
         String shard;
 
         String name() {
@@ -400,16 +402,36 @@ public final class ShardsCommand {
     }
 
     @Command(description = "Deletes a shard.")
-    int delete(@Mixin ShardId id, @Mixin MutationFlags flags) {
+    int delete(
+            @Parameters(index = "0", paramLabel = "NAMESPACE", description = NAMESPACE_HELP) String namespace,
+            @Parameters(index = "1", arity = "0..1", paramLabel = "SHARD", description = SHARD_HELP) @Nullable
+                    String shard,
+            @Option(
+                            names = "--count",
+                            paramLabel = "N",
+                            description =
+                                    "Delete shard-0, shard-1 and so on instead, to undo create with the same count.")
+                    @Nullable
+                    Integer count,
+            @Mixin MutationFlags flags) {
+        if (count != null) {
+            if (shard != null) {
+                throw OptionValues.conflict("a shard id", "--count");
+            }
+            return NumberedShards.delete(mesh, namespace, count, flags);
+        }
+        if (shard == null) {
+            throw OptionValues.missing("SHARD", "a shard id, or --count for the shards that create has added");
+        }
         return mesh.mutate(
                 ShardServiceGrpc.getDeleteShardMethod(),
                 DeleteShardRequest.newBuilder()
-                        .setNamespace(id.namespace)
-                        .setShardId(id.shard)
+                        .setNamespace(namespace)
+                        .setShardId(shard)
                         .build(),
                 flags,
                 "delete",
-                id.name());
+                namespace + "/" + shard);
     }
 
     private static int parseStatus(String name) {

@@ -25,6 +25,10 @@ final class DrainErrors {
                         + " new version, run `omnirelay quorum upgrade finalize`, and start the drain again.");
     }
 
+    static boolean needsApproval(RegistryException error) {
+        return error.code() == ErrorCode.FORBIDDEN && error.detail().getField().equals("options.approvalId");
+    }
+
     static RegistryException approvalRequired(RegistryException refusal) {
         return new RegistryException(
                 refusal.detail().toBuilder()
@@ -40,7 +44,7 @@ final class DrainErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "standard input ended before you confirmed that the peers may serve again",
-                "The peers stay drained until you run omnirelay mesh peers resume for each."
+                "The peers stay drained until you run omnirelay mesh peers resume ID for each."
                         + " Next time, run this command in a terminal, or use --exec.");
     }
 

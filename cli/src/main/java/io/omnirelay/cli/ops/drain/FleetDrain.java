@@ -97,10 +97,7 @@ public final class FleetDrain {
     /** Returns the ids of the peers that match the selector and still have to be drained. */
     public List<String> select(String selector) {
         this.selector = FleetSelector.parse(selector);
-        List<Peer> selectedPeers = this.selector.peers(session);
-        if (selectedPeers.isEmpty()) {
-            throw DrainErrors.noPeerMatches(selector);
-        }
+        List<Peer> selectedPeers = this.selector.requirePeers(session);
         return plan.isRolling() ? pendingIds(selectedPeers) : registeredIds(selectedPeers);
     }
 
@@ -126,7 +123,7 @@ public final class FleetDrain {
                 }
             }
         } catch (RegistryException e) {
-            if (e.code() == ErrorCode.FORBIDDEN && e.detail().getField().equals("options.approvalId")) {
+            if (DrainErrors.needsApproval(e)) {
                 throw DrainErrors.approvalRequired(e);
             }
             printResumeHint();

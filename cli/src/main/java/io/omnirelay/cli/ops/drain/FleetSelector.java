@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The selector of {@code mesh peers drain}. It matches peers (service instances) by labels, and by the fields zone,
- * region, role and cluster, for example {@code zone=a,tier in (gold,silver)}. The server filters by labels, and this
- * class by fields.
+ * The selector of {@code mesh peers drain} and {@code resume}. It matches peers (service instances) by labels, and by
+ * the fields zone, region, role and cluster, for example {@code zone=a,tier in (gold,silver)}. The server filters by
+ * labels, and this class by fields.
  */
 final class FleetSelector {
     /** A comma outside of parentheses. */
@@ -27,10 +27,12 @@ final class FleetSelector {
     private static final Map<String, Function<Peer, String>> FIELDS = Map.of(
             "zone", Peer::getZone, "region", Peer::getRegion, "role", Peer::getRole, "cluster", Peer::getClusterId);
 
+    private final String text;
     private final String labelSelector;
     private final Predicate<Peer> fieldFilter;
 
-    private FleetSelector(String labelSelector, Predicate<Peer> fieldFilter) {
+    private FleetSelector(String text, String labelSelector, Predicate<Peer> fieldFilter) {
+        this.text = text;
         this.labelSelector = labelSelector;
         this.fieldFilter = fieldFilter;
     }
@@ -51,7 +53,17 @@ final class FleetSelector {
                         || expectedValue.equals(peer.getMeta().getLabelsMap().get(key)));
             }
         }
-        return new FleetSelector(labelSelector.toString(), fieldFilter.stream().reduce(peer -> true, Predicate::and));
+        return new FleetSelector(
+                text, labelSelector.toString(), fieldFilter.stream().reduce(peer -> true, Predicate::and));
+    }
+
+    /** As {@link #peers}, but fails with NOT_FOUND if none matches. */
+    List<Peer> requirePeers(Session session) {
+        List<Peer> peers = peers(session);
+        if (peers.isEmpty()) {
+            throw DrainErrors.noPeerMatches(text);
+        }
+        return peers;
     }
 
     /** Fetches the matching peers, in order of id. */

@@ -1,0 +1,95 @@
+package io.omnirelay.cli.mesh.access;
+
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.AccessServiceGrpc;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RevokeAccessRequest;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.BulkChange;
+import io.omnirelay.cli.output.Streams;
+import java.util.List;
+
+/**
+ * The bindings that a principal has from before a {@code mesh access grant}. A token has all bindings of its principal,
+ * so they add to the new ones unless the grant replaces them.
+ */
+final class EarlierBindings {
+    private final Session session;
+    private final List<Binding> newBindings;
+
+    /** The unexpired bindings that the grant does not repeat exactly. */
+    private final List<Binding> bindings;
+
+    private EarlierBindings(Session session, List<Binding> newBindings, List<Binding> existing) {
+        this.session = session;
+        this.newBindings = newBindings;
+        this.bindings = existing.stream()
+                .filter(binding -> !binding.hasExpiresAt()
+                        || Timestamps.toMillis(binding.getExpiresAt())
+                                > session.clock().nowMs())
+                .filter(binding -> !newBindings.contains(
+                        binding.toBuilder().clearId().clearMeta().build()))
+                .toList();
+    }
+
+    /** @param areRequired false if the grant may proceed although the caller may not list bindings */
+    static EarlierBindings find(
+            Session session, String principal, List<Binding> newBindings, boolean areRequired, Streams streams) {
+        try {
+            return new EarlierBindings(session, newBindings, PrincipalAccess.listBindings(session.client(), principal));
+        } catch (RegistryException e) {
+            if (areRequired || e.code() != ErrorCode.FORBIDDEN) {
+                throw e;
+            }
+            streams.note(principal + " keeps any earlier bindings, which you may not list");
+            return new EarlierBindings(session, newBindings, List.of());
+        }
+    }
+
+    /** Omits the bindings that the grant has overwritten, because they had the same id. */
+    EarlierBindings without(List<Binding> granted) {
+        List<String> ids = granted.stream().map(Binding::getId).toList();
+        return new EarlierBindings(
+                session,
+                newBindings,
+                bindings.stream()
+                        .filter(binding -> !ids.contains(binding.getId()))
+                        .toList());
+    }
+
+    List<Binding> all() {
+        return bindings;
+    }
+
+    void revoke(MutationOptions options) {
+        for (Binding binding : bindings) {
+            session.call(
+                    AccessServiceGrpc.getRevokeAccessMethod(),
+                    RevokeAccessRequest.newBuilder().setId(binding.getId()).build(),
+                    options);
+        }
+    }
+
+    /** Warns of the bindings that grant other rights than the new ones. Those of a repeated grant only expire sooner. */
+    void warnOfOtherRights(String principal, Streams streams) {
+        List<Binding> newRights =
+                newBindings.stream().map(EarlierBindings::rights).toList();
+        List<String> others = bindings.stream()
+                .filter(binding -> !newRights.contains(rights(binding)))
+                .map(binding -> binding.getId() + " (" + binding.getRole() + ")")
+                .toList();
+        if (!others.isEmpty()) {
+            streams.err()
+                    .println("warning: " + principal + " keeps " + BulkChange.count(others.size(), "earlier binding")
+                            + ", whose rights the new token has too: " + String.join(", ", others)
+                            + ". To revoke earlier bindings, repeat the command with --replace.");
+        }
+    }
+
+    private static Binding rights(Binding binding) {
+        return binding.toBuilder().clearId().clearMeta().clearExpiresAt().build();
+    }
+}
