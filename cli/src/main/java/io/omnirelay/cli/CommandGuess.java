@@ -42,6 +42,7 @@ final class CommandGuess {
             Map.entry("issue", List.of("create", "add")),
             Map.entry("register", List.of("create", "add")),
             Map.entry("revoke", List.of("delete", "rm", "remove")),
+            Map.entry("end", List.of("revoke", "delete", "rm", "remove")),
             Map.entry("resolve", List.of("lookup", "discover")),
             Map.entry("history", List.of("log", "logs", "versions")),
             Map.entry("rollback", List.of("undo", "revert")),

@@ -85,7 +85,7 @@ class HostsIT {
         Files.writeString(config(1), Files.readString(config(1)).replace("" + (port + 2), "" + (port + 7)));
 
         String difference = "configured at 127.0.0.1:" + (port + 7) + " but stored at 127.0.0.1:" + (port + 2);
-        assertThat(check()).contains(difference, "quorum recover --host");
+        assertThat(check()).contains(difference, "quorum recover --from DIR --host");
         assertThat(cli.run("doctor", "--json").out()).contains(difference);
 
         // Now the check fails, because the certificate lacks the new host.

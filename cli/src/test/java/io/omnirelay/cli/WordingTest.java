@@ -19,7 +19,7 @@ class WordingTest {
     private static final Path ROOT = Path.of("..");
 
     /** These texts are part of the replicated state, so they cannot be reworded. */
-    private static final Path STORED_TEXTS =
+    static final Path STORED_TEXTS =
             ROOT.resolve("raft-state-machine/domain/src/test/resources/io/meshkit/domain/stored-texts.txt");
 
     private record Rule(Pattern unclear, String alternatives) {
@@ -40,7 +40,7 @@ class WordingTest {
             new Rule("\\balready([.,;:)]|$)", "already exists"));
 
     /** Also matches comments and characters, because a quotation mark in them does not begin a string. */
-    private static final Pattern TOKEN =
+    static final Pattern TOKEN =
             Pattern.compile("(?s)/\\*.*?\\*/|//[^\\n]*|'\\\\?.'|\"\"\".*?\"\"\"|\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
 
     @Test
@@ -87,7 +87,7 @@ class WordingTest {
                 .map(token -> token.replaceAll("^\"+|\"+$", ""));
     }
 
-    private static List<Path> mainSources() throws IOException {
+    static List<Path> mainSources() throws IOException {
         List<Path> folders = Pattern.compile("<module>(.+)</module>")
                 .matcher(Files.readString(ROOT.resolve("pom.xml")))
                 .results()

@@ -146,7 +146,9 @@ final class ClientErrors {
 
     static RegistryException configNotFound(String name) {
         return RegistryException.of(
-                ErrorCode.NOT_FOUND, "config " + name + " does not exist", "Create it with omnirelay mesh config put.");
+                ErrorCode.NOT_FOUND,
+                "config " + name + " does not exist",
+                "Create it with omnirelay mesh config put " + name + " -f FILE.");
     }
 
     static RegistryException configBindingFailed(String name, Class<?> type, RuntimeException cause) {
@@ -154,7 +156,7 @@ final class ClientErrors {
                 ErrorCode.INVALID_REQUEST,
                 "config " + name + " does not bind to " + type.getSimpleName() + ": " + cause.getMessage(),
                 "Change the document or the class " + type.getSimpleName() + " so that they match. To restore an"
-                        + " earlier version of the document, use omnirelay mesh config rollback.",
+                        + " earlier version of the document, use omnirelay mesh config rollback NAME.",
                 cause);
     }
 

@@ -64,7 +64,7 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
         if (shard.isEmpty() && !noShardsLogged.getAndSet(true)) {
             LOG.warn(
                     "Cannot route any key: {}. Check the namespace, or create its shards with omnirelay mesh"
-                            + " shards create.",
+                            + " shards create NAMESPACE --count N.",
                     ClientErrors.noShards(namespace).detail().getMessage());
         }
         return shard.filter(Shard::hasHolder).map(this::route);

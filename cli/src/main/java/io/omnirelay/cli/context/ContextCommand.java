@@ -87,7 +87,8 @@ public final class ContextCommand {
         }
         CONTEXTS.print(rows, streams.withRows(global.rows()));
         if (rows.stream().noneMatch(Row::current) && Files.exists(current)) {
-            streams.note("commands use " + current + ", which has no name; see omnirelay context add");
+            streams.note(
+                    "commands use " + current + ", which has no name; add one with omnirelay context add NAME FILE");
         }
         return 0;
     }

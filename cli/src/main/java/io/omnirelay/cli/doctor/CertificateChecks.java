@@ -119,7 +119,7 @@ public final class CertificateChecks {
                         .map(validity -> Check.AUTHORITY.warning(
                                 validity.subject(),
                                 validity.describe(now),
-                                "Replace the CA with omnirelay quorum ca rotate."
+                                "Replace the CA with omnirelay quorum ca rotate CA."
                                         + " For the steps, or for a CA of your own, see \"To change a CA\""
                                         + " in docs/operations/certificates.md"))
                         .toList(),

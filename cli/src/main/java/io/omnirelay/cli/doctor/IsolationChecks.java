@@ -261,7 +261,8 @@ public final class IsolationChecks {
                     "quorum",
                     "these bindings are limited by cluster or labels but not by role, so their holders can register peers"
                             + " in any service: " + String.join(", ", ids) + ". Replace them using"
-                            + " omnirelay mesh access bindings grant --peer-role ROLE, or keep"
+                            + " omnirelay mesh access bindings grant --id ID --principal NAME --role ROLE --peer-role ROLE,"
+                            + " or keep"
                             + " other clusters out of a service with: " + RESTRICT_COMMAND + "NAME --cluster ID"));
         }
     }

@@ -284,7 +284,7 @@ final class QuorumErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "recovery needs the quorum's CA files, but " + file + " does not exist",
                 "Set --data to the directory that quorum init or quorum up created."
-                        + " If the CA files are lost, create a new quorum and run: omnirelay mesh backup restore");
+                        + " If the CA files are lost, create a new quorum and run: omnirelay mesh backup restore DIR");
     }
 
     static RegistryException clusterIdUnknown(Layout layout) {

@@ -86,7 +86,7 @@ final class BackupErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "the backups do not hold revision " + revision,
-                "They hold " + folder.describeRestorable() + ". To list them, use: omnirelay mesh backup list");
+                "They hold " + folder.describeRestorable() + ". To list them, use: omnirelay mesh backup list DIR");
     }
 
     static RegistryException ambiguousRevision(long revision, List<RestorePoint> points) {
@@ -94,13 +94,14 @@ final class BackupErrors {
                 ErrorCode.INVALID_REQUEST,
                 "revision " + revision + " is ambiguous: it has different records in the backup histories "
                         + points.stream().map(point -> point.history().id()).collect(Collectors.joining(", ")),
-                "Choose one with --history. To see when each was saved, use: omnirelay mesh backup list");
+                "Choose one with --history. To see when each was saved, use: omnirelay mesh backup list DIR");
     }
 
     static RegistryException timeNotCovered(Timestamp time, BackupFolder folder) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "no backup covers " + Names.format(time) + ": the backups begin after that time, or have a gap there",
-                "They hold " + folder.describeRestorable() + ". To see their times, use: omnirelay mesh backup list");
+                "They hold " + folder.describeRestorable()
+                        + ". To see their times, use: omnirelay mesh backup list DIR");
     }
 }

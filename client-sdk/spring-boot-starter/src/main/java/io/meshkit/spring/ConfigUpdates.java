@@ -47,7 +47,7 @@ final class ConfigUpdates {
                 if (version.isRequired() && !version.exists()) {
                     LOG.warn(
                             "Config document {} was deleted; keeping its last values. The application needs it"
-                                    + " for its next start, so create it again with omnirelay mesh config put",
+                                    + " for its next start, so create it again with omnirelay mesh config put NAME -f FILE",
                             version.document().getName());
                 } else if (refresher.currentDocuments().stream()
                         .anyMatch(current -> current.document().equals(version.document()))) {

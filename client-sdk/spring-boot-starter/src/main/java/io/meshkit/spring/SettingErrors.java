@@ -88,17 +88,19 @@ final class SettingErrors {
         return new MeshKitSettingException(
                 String.valueOf(cause.getMessage()),
                 "Store the document as valid YAML, JSON or properties, or restore an earlier version with"
-                        + " omnirelay mesh config rollback.",
+                        + " omnirelay mesh config rollback NAME.",
                 cause);
     }
 
     static MeshKitSettingException importFailed(ConfigImport resource, String name, RegistryException cause) {
         String baseName = resource.documents.get(0);
         String action = switch (cause.code()) {
-            case NOT_FOUND -> "Create it with omnirelay mesh config put, or import optional:" + resource + ".";
+            case NOT_FOUND ->
+                "Create it with omnirelay mesh config put NAME -f FILE, or import optional:" + resource + ".";
             case FORBIDDEN ->
                 "Grant read access to the document and its profile-specific documents: run omnirelay mesh"
-                        + " access grant with --config '" + baseName + "," + baseName + "-*'.";
+                        + " access grant NAME --as reader --context-out DIR --config '" + baseName + "," + baseName
+                        + "-*'.";
             default -> cause.detail().getHint();
         };
         return new MeshKitSettingException(

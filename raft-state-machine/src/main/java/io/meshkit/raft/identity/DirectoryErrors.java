@@ -129,7 +129,7 @@ final class DirectoryErrors {
                         + ": this node has already run since that recovery",
                 "Move the directory away and start this node with an empty one, so that it copies the"
                         + " data from the other members. If this happened on a majority of the members,"
-                        + " run omnirelay quorum recover again instead.");
+                        + " run omnirelay quorum recover --from DIR again instead.");
     }
 
     private static String mixedFiles(Path directory) {

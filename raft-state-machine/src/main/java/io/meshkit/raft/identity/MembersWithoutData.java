@@ -63,7 +63,7 @@ public final class MembersWithoutData {
         return Optional.of(votersWithoutData.size() + " of " + voters.size() + " voting members have lost their data ("
                 + votersWithoutData.stream().map(NodeId::value).collect(Collectors.joining(", "))
                 + "), so the quorum cannot recover by itself. Put back any files that they are missing, and"
-                + " restart them. Otherwise rebuild it with omnirelay quorum recover, from the"
+                + " restart them. Otherwise rebuild it with omnirelay quorum recover --from DIR, using the"
                 + " data directory or backup for which --dry-run shows the highest revision");
     }
 }

@@ -47,7 +47,7 @@ public final class ChangedAddresses {
                                     "members: " + member.id().value() + difference
                                             + ", and the stored address is used. Restore that address in server.yaml. To move one"
                                             + " member, replace"
-                                            + " it with a new one; to move the whole quorum, run omnirelay quorum recover --host"));
+                                            + " it with a new one; to move the whole quorum, run omnirelay quorum recover --from DIR --host HOST"));
         }
         return differences;
     }

@@ -49,7 +49,7 @@ public final class AdminAccessExpiry {
         }
         return Optional.of(
                 untilMs <= clockMs.getAsLong()
-                        ? "no credential has admin access to the registry: run omnirelay mesh access restore on the"
+                        ? "no credential has admin access to the registry: run omnirelay mesh access restore ACCESS-FILE on the"
                                 + " leader's machine"
                         : "the last admin access to the registry expires at " + Instant.ofEpochMilli(untilMs)
                                 + ": issue another admin token before then, or bind mesh.admin to the SPIFFE id of a"

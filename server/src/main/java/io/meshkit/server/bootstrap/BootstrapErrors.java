@@ -43,7 +43,7 @@ final class BootstrapErrors {
                 ErrorCode.FORBIDDEN,
                 "joining requires a join token, but " + principal + " authenticated with another kind of credential",
                 "Send a join token (prefix mkj_) as the bearer token. To create one, run:"
-                        + " omnirelay mesh bootstrap issue-token");
+                        + " omnirelay mesh bootstrap issue-token --role ROLE");
     }
 
     static RegistryException certificateRequired(String principal) {
@@ -221,7 +221,7 @@ final class BootstrapErrors {
                         + ". See omnirelay quorum ca status, or repeat with --force",
                 "Start another member that has the key, or give the key to a running one."
                         + " If the key is lost, use --force, then replace the CA:"
-                        + " omnirelay quorum ca rotate");
+                        + " omnirelay quorum ca rotate CA");
     }
 
     static RegistryException keyNotShared(String node, CaKind kind) {

@@ -53,7 +53,7 @@ final class InternodeErrors {
         return RegistryException.of(
                 ErrorCode.NO_LEADER,
                 caller + " is not a member of this quorum, so its call to a member was refused",
-                "Use another node. To add a new node, run: omnirelay quorum members add");
+                "Use another node. To add a new node, run: omnirelay quorum members add NODE --host HOST");
     }
 
     static RegistryException formerMember(ErrorCode code, String node) {

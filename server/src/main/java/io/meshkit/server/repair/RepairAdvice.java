@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public record RepairAdvice(ReplicaConfig config, LongSupplier storeFreeBytesMin) {
     private static final Logger LOG = LoggerFactory.getLogger(RepairAdvice.class);
     private static final String FROM_BACKUP =
-            "recover from the newest backup, which loses the writes since then: omnirelay quorum recover";
+            "recover from the newest backup, which loses the writes since then: omnirelay quorum recover --from DIR";
 
     /** Returns what keeps the member from setting its data aside and storing a new copy, with the remedy. */
     Optional<String> obstacleToRepair() {

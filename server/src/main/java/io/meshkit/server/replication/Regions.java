@@ -158,7 +158,7 @@ public final class Regions implements ApplyListener {
         if (newestTopology.primary().equals(localRegion)) {
             return waiting
                     + "it reaches a new primary. If none has been promoted yet, run in another region: omnirelay"
-                    + " mesh clusters promote REGION --force";
+                    + " mesh clusters promote REGION --force --reason TEXT --ticket TICKET";
         }
         return waiting + "it has copied the primary's records and revocations"
                 + (problem.isEmpty()

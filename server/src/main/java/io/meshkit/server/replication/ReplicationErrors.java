@@ -37,15 +37,16 @@ final class ReplicationErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "expected quorum " + region.getQuorumId() + " at the address of region " + region.getName()
                         + ", but found quorum " + actualId,
-                "To correct the region's node addresses, repeat omnirelay mesh replication add in the primary region.");
+                "To correct the region's node addresses, run in the primary region:"
+                        + " omnirelay mesh replication add REGION --from-context FILE");
     }
 
     static RegistryException notInReplication(Region region) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "region " + region.getName() + " reports that it is not set up to replicate with this region",
-                "In the primary region, add it again with omnirelay mesh replication add,"
-                        + " or remove it with omnirelay mesh replication remove.");
+                "In the primary region, add it again with omnirelay mesh replication add REGION --from-context FILE,"
+                        + " or remove it with omnirelay mesh replication remove REGION.");
     }
 
     // Copying records

@@ -158,7 +158,7 @@ final class Readiness {
         }
         if (!registry.mayDiscover(service)) {
             return "This agent's credential may not discover " + service
-                    + ". Grant that with omnirelay mesh access grant --calls.";
+                    + ". Grant that with omnirelay mesh access grant NAME --as service --role ROLE --calls SERVICES --context-out DIR.";
         }
         if (!instance.hasCheck(Listing.NODE_CHECK.id())) {
             return "It was written directly to Consul's catalog. Register it with an agent, and remove that entry.";

@@ -260,7 +260,8 @@ final class RegistryCache implements AutoCloseable {
         if (hasNewRights) {
             log.accept("the credential may discover "
                     + (roles.isEmpty()
-                            ? "no service; an administrator can allow it with omnirelay mesh access grant --calls"
+                            ? "no service; an administrator can allow it with omnirelay mesh"
+                                    + " access grant NAME --as service --role ROLE --calls SERVICES --context-out DIR"
                             : roles.contains(ALL) ? "every service" : String.join(", ", roles)));
         } else if (!reachable) {
             log.accept("the registry is reachable again");

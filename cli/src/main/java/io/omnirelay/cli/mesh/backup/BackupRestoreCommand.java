@@ -58,7 +58,7 @@ import picocli.CommandLine.ParentCommand;
             "",
             "Tokens, certificates and members are unchanged. Missing roles and bindings are added from the backup,",
             "unless that could undo a revocation. Leaders and workers register again automatically.",
-            "To rebuild a lost quorum with its credentials: omnirelay quorum recover."
+            "To rebuild a lost quorum with its credentials: omnirelay quorum recover --from DIR."
         })
 @SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
 public final class BackupRestoreCommand implements Callable<Integer> {

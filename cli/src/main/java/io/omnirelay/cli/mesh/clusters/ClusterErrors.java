@@ -48,7 +48,7 @@ final class ClusterErrors {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "there is no region to fail back to: " + primary + " has always been the primary",
-                "To promote another region, run: omnirelay mesh clusters promote REGION");
+                "To promote another region, run: omnirelay mesh clusters promote REGION --reason TEXT --ticket TICKET");
     }
 
     static RegistryException preflightFailed(String region, List<PreflightCheck> failedChecks) {

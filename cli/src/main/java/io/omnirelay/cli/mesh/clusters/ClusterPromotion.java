@@ -105,7 +105,8 @@ record ClusterPromotion(MeshCommand mesh, Session session, MutationFlags flags) 
                     .toList();
         } catch (RegistryException e) {
             // The promotion has succeeded, so the command must not fail.
-            out.println("Failed to list the other clusters. To see where calls go: omnirelay mesh services resolve");
+            out.println(
+                    "Failed to list the other clusters. To see where calls go: omnirelay mesh services resolve NAME");
             return;
         }
         String sentencePrefix = result.getDryRun() ? "Calls would " : "Calls ";
@@ -123,8 +124,8 @@ record ClusterPromotion(MeshCommand mesh, Session session, MutationFlags flags) 
                         : sentencePrefix + "still go to " + joinIds(higherPriorityClusters, ", ")
                                 + " (active, with a higher priority than " + id
                                 + ") for the services that have peers there.");
-        out.println(
-                "To move them: omnirelay mesh clusters promote " + id + " --from " + joinIds(competingClusters, ","));
+        out.println("To move them: omnirelay mesh clusters promote " + id + " --from " + joinIds(competingClusters, ",")
+                + " --reason TEXT --ticket TICKET");
     }
 
     private List<Cluster> activeClusters() {

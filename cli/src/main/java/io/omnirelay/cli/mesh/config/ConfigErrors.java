@@ -55,7 +55,7 @@ final class ConfigErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "cannot open an editor: EDITOR is not set, and the default, vi, needs a terminal",
-                "Set EDITOR, or use omnirelay mesh config get and omnirelay mesh config put.");
+                "Set EDITOR, or use omnirelay mesh config get NAME and omnirelay mesh config put NAME -f FILE.");
     }
 
     static RegistryException editorFailed(String failure) {

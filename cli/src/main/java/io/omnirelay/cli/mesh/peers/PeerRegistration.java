@@ -90,7 +90,7 @@ record PeerRegistration(MeshCommand mesh, RegisterPeerRequest request, MutationF
             mesh.textOut()
                     .println("Lease " + lease.getId() + " expires in " + seconds
                             + "s unless you renew it: omnirelay mesh leases renew " + lease.getId());
-            mesh.textOut().println("To have it renewed for you, use omnirelay mesh run or omnirelay mesh agent.");
+            mesh.textOut().println("To have it renewed for you, start the service with mesh run or mesh agent.");
         }
     }
 }

@@ -34,7 +34,8 @@ final class ServiceErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 clientType + " needs a certificate and a CA, but the selected client.yaml does not have both",
-                "Get them with omnirelay mesh bootstrap join, then pass its output directory to --context.");
+                "Get them with omnirelay mesh bootstrap join --server HOST:PORT --token-file FILE --out DIR,"
+                        + " then pass that directory to --context.");
     }
 
     static RegistryException sdsDirectoryNotWritable(Path directory, IOException error) {

@@ -62,7 +62,8 @@ final class RegionErrors {
                 "the outcome of the failover to " + request.getRegion() + " is not known yet",
                 "The failover continues without this command. To see its outcome, run: omnirelay mesh replication"
                         + " status\nTo wait again, run omnirelay mesh clusters promote " + request.getRegion()
-                        + " with the same options. Do not repeat failback, which would reverse a completed failover.");
+                        + " --reason TEXT --ticket TICKET, with the same options as before."
+                        + " Do not repeat failback, which would reverse a completed failover.");
     }
 
     static RegistryException failoverAborted(Failover failover) {

@@ -109,10 +109,10 @@ public final class Regions {
                 warnings.add(
                         CommandHint.withoutCommand(name + " is still copying the records, and cannot take over yet"));
             } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {
-                warnings.add(
-                        CommandHint.withoutCommand(
-                                name
-                                        + " is not following the primary, and receives no changes. Add it again with omnirelay mesh replication add, or remove it with omnirelay mesh replication remove"));
+                warnings.add(CommandHint.withoutCommand(name
+                        + " is not following the primary, and receives no changes. Add it again with"
+                        + " omnirelay mesh replication add " + name + " --from-context FILE, or remove it with"
+                        + " omnirelay mesh replication remove " + name));
             }
         }
         if (statusOf(status, status.getOwn().getRegion()).getRegion().isEmpty()) {

@@ -96,7 +96,7 @@ final class QuorumFileErrors {
                         + ", but " + layout.directory()
                         + " belongs to quorum " + clusterId,
                 "Set --data to the directory of the quorum that was backed up."
-                        + " To load the backup into a different quorum, use: omnirelay mesh backup restore");
+                        + " To load the backup into a different quorum, use: omnirelay mesh backup restore DIR");
     }
 
     static RegistryException keysOutOfDate(Layout layout, List<QuorumAuthority> kinds, List<String> requiredKeys) {
@@ -110,7 +110,7 @@ final class QuorumFileErrors {
                                         + " copy their tls/issuing-*.key to " + layout.tls() + "."
                                 : "")
                         + " If a key is lost and the quorum is still running, rotate that CA."
-                        + " If the quorum is lost too, create a new quorum and run: omnirelay mesh backup restore");
+                        + " If the quorum is lost too, create a new quorum and run: omnirelay mesh backup restore DIR");
     }
 
     // Ports

@@ -44,7 +44,7 @@ public final class Problems {
             case SHARD_ROUTER -> "its routes may be stale";
             case WATCH, EVENT_DISPATCHER -> "its events are delayed";
             case INFORMER, SERVICE_CACHE, LIVE_CONFIG -> "its data may be stale";
-            case CONFIG_REPORTER -> "omnirelay mesh config status may be out of date for this instance";
+            case CONFIG_REPORTER -> "the output of omnirelay mesh config status may be out of date for this instance";
             case CREDENTIAL_MONITOR -> "the credential may expire without renewal or warning";
             case CERTIFICATE_KEEPER -> "the current certificate stays in use, and may expire";
         };
@@ -57,7 +57,7 @@ public final class Problems {
         }
         return switch (problem.code()) {
             case UNAUTHENTICATED -> "Renew or replace the credential.";
-            case FORBIDDEN -> "Grant the access with omnirelay mesh access grant.";
+            case FORBIDDEN -> "Grant the access with omnirelay mesh access grant NAME --as KIND --context-out DIR.";
             default -> "Check the quorum with omnirelay doctor.";
         };
     }

@@ -238,7 +238,7 @@ final class AccessErrors {
     static ErrorDetail credentialIsNotAToken() {
         return Errors.precondition(
                 "the caller's credential is not a token that the registry has issued",
-                "Renew a JWT at its issuer. To renew a workload certificate, run: omnirelay mesh bootstrap renew");
+                "Renew a JWT at its issuer. To renew a workload certificate, run: omnirelay mesh bootstrap renew DIR");
     }
 
     static ErrorDetail tokenNotRenewable() {

@@ -48,7 +48,7 @@ final class BootstrapErrors {
                 ErrorCode.FORBIDDEN,
                 principal + " did not authenticate with a join token",
                 "Send the header 'authorization: Bearer JOIN_TOKEN'. To create a token, run:"
-                        + " omnirelay mesh bootstrap issue-token");
+                        + " omnirelay mesh bootstrap issue-token --role ROLE");
     }
 
     static ErrorDetail tokenIsForMember(JoinToken token) {
@@ -57,7 +57,7 @@ final class BootstrapErrors {
                 "spiffeId",
                 "join token " + token.getId() + " is for the quorum member "
                         + token.getMember().getNode() + ", not for a workload",
-                "On that member's host, run: omnirelay quorum join");
+                "On that member's host, run: omnirelay quorum join NODE --server HOST:PORT --token-file FILE");
     }
 
     static ErrorDetail spiffeIdNotCovered(JoinToken token, JoinRequest request) {
@@ -113,7 +113,7 @@ final class BootstrapErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "no issuing policy covers " + description,
                 "Have an administrator add or extend an issuing policy to cover this identity, with:"
-                        + " omnirelay mesh bootstrap policies put");
+                        + " omnirelay mesh bootstrap policies put NAME --spiffe-id ID --role ROLE");
     }
 
     static ErrorDetail policyLimitExceeded(String field, String requested, String allowed, String description) {

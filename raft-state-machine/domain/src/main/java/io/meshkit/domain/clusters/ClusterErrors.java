@@ -80,7 +80,7 @@ final class ClusterErrors {
         return Errors.precondition(
                 "cannot enable automatic failover: " + ClusterHandlers.describeRegionRule(cluster.getId()),
                 "Set the failover mode to manual. To fail over to another region, run:"
-                        + " omnirelay mesh clusters promote REGION");
+                        + " omnirelay mesh clusters promote REGION --reason TEXT --ticket TICKET");
     }
 
     static ErrorDetail dependencyNotFound(String dependency) {

@@ -165,7 +165,8 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> r
                 ? failed(
                         "descriptor",
                         "cluster " + target + " is draining or in maintenance",
-                        "First set its state to passive with: omnirelay mesh clusters update")
+                        "First set its state to passive with: omnirelay mesh clusters update " + target
+                                + " --state passive --ticket TICKET")
                 : passed("descriptor", "cluster " + target + " is in service");
     }
 
