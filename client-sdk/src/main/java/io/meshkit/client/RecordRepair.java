@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.ClientThreads;
@@ -41,6 +42,7 @@ final class RecordRepair {
     private final long leaseId;
     private final Duration interval;
     private final Consumer<String> onRepaired;
+    private final Consumer<RegistryException> onFailed;
 
     /** The revision of the last record that could not be repaired, so that it causes only one warning. */
     private volatile long failedRevision;
@@ -52,13 +54,15 @@ final class RecordRepair {
             Peer description,
             long leaseId,
             Duration ttl,
-            Consumer<String> onRepaired) {
+            Consumer<String> onRepaired,
+            Consumer<RegistryException> onFailed) {
         this.client = client;
         this.supervision = supervision;
         this.description = description;
         this.leaseId = leaseId;
         this.interval = ttl.compareTo(INTERVAL_MAX) < 0 ? ttl : INTERVAL_MAX;
         this.onRepaired = onRepaired;
+        this.onFailed = onFailed;
     }
 
     void scheduleCheck() {
@@ -111,6 +115,7 @@ final class RecordRepair {
             if (Problems.of(e).code() != ErrorCode.REVISION_MISMATCH && revision != failedRevision) {
                 failedRevision = revision;
                 LOG.warn("failed to repair the record of peer {}, which differs in {}", current.getId(), change, e);
+                onFailed.accept(Problems.of(e));
             }
             return;
         }

@@ -295,7 +295,8 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
         if (transitionTo(State.REGISTERED, newLease)) {
             notifyListener(() -> listener.registered(record));
             Consumer<String> onRepaired = change -> notifyListener(() -> listener.repaired(change));
-            new RecordRepair(client, leaseSupervision, description, id, ttl, onRepaired).scheduleCheck();
+            new RecordRepair(client, leaseSupervision, description, id, ttl, onRepaired, this::notifyFailed)
+                    .scheduleCheck();
         } else {
             deregister(newLease, CLOSE_TIMEOUT);
         }
