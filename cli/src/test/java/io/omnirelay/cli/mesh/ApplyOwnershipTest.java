@@ -3,8 +3,13 @@ package io.omnirelay.cli.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.Durations;
+import io.meshkit.v1.ClaimShardsRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.RegisterWorkerRequest;
+import io.meshkit.v1.ShardClaim;
+import io.meshkit.v1.Worker;
+import io.meshkit.v1.WorkerMutationResponse;
 import io.omnirelay.cli.Cli;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +57,32 @@ class ApplyOwnershipTest extends ApplyFixture {
 
         assertThat(piped("apply", "peers: [{id: p, zone: b}]").out()).contains("1 skipped, 0 failed");
         assertThat(mesh("export")).contains("zone: own");
+    }
+
+    @Test
+    void heldShard_keepsItsOwner_whileItsOtherFieldsChange() {
+        register("holder", "z");
+        String records = """
+                peers: [{id: other}]
+                shards: [{namespace: n, shardId: s, ownerNodeId: holder}]
+                rebalancePolicies: [{namespace: n, mode: manual}]
+                """;
+        piped("apply", records);
+        WorkerMutationResponse worker = (WorkerMutationResponse) registry.answer(RegisterWorkerRequest.newBuilder()
+                .setWorker(Worker.newBuilder().setNamespace("n").setNodeId("holder"))
+                .setLeaseTtl(Durations.fromSeconds(600))
+                .build());
+        registry.answer(ClaimShardsRequest.newBuilder()
+                .setNamespace("n")
+                .setNodeId("holder")
+                .setLeaseId(worker.getWorker().getLease().getId())
+                .addShards(ShardClaim.newBuilder().setShardId("s").setEpoch(1))
+                .build());
+
+        Cli.Result applied = piped("apply", records.replace("holder", "other, capacityHint: 2"));
+
+        assertThat(applied.out()).contains("+ capacityHint: 2", "ownerNodeId: \"holder\" is kept, because the process");
+        assertThat(mesh("export")).contains("ownerNodeId: holder", "capacityHint: 2");
     }
 
     @Test

@@ -78,8 +78,9 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Option(
             names = "--for-git",
-            description = "Export only what files own, for apply --set: no peers that have a lease or have left, no states such as"
-                    + " cordons, and no owners of shards.")
+            description =
+                    "Export only what files own, for apply --set: no peers that have a lease or have left, no states such as"
+                            + " cordons, and no owners of shards.")
     boolean forGit;
 
     private List<Region> regions = List.of();
