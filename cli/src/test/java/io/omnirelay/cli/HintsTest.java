@@ -52,8 +52,6 @@ class HintsTest extends GrantedCredentials {
                 }
             }
         }
-        // This note of export lacks --from DIR.
-        wrong.remove("ExportCommand.java: quorum recover: needs [--from]");
 
         assertThat(dryRuns).hasSizeGreaterThan(20);
         assertThat(wrong).isEmpty();

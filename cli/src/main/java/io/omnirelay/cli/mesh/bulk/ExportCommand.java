@@ -103,7 +103,7 @@ public final class ExportCommand implements Callable<Integer> {
             if (mesh.global().readOptions().getLevel() == ReadLevel.READ_LEVEL_LOCAL) {
                 streams.err()
                         .println("note: an import resets fencing tokens and owner epochs to 1. To replace a quorum"
-                                + " that has lost its majority, use: omnirelay quorum recover");
+                                + " that has lost its majority, use: omnirelay quorum recover --from DIR");
             }
             RecordClient recordClient =
                     new RecordClient(session.client(), session.settings(), session::withReadOptions);
