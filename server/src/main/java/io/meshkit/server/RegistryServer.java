@@ -8,6 +8,7 @@ import io.meshkit.server.config.ConfigLoader;
 import io.meshkit.server.config.ConfigSources;
 import io.meshkit.server.config.ResolvedSettings;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.lifecycle.CompilerPriority;
 import io.meshkit.server.lifecycle.CompositeServerHook;
 import io.meshkit.server.lifecycle.DnsCacheTtl;
 import io.meshkit.server.lifecycle.NativeDirectory;
@@ -49,9 +50,9 @@ public final class RegistryServer {
 
     private RegistryServer() {}
 
-    /** Returns the hooks that report this process's status to a service manager such as systemd. */
+    /** Returns the hooks that report this process's status to a service manager such as systemd, and tune its JVM. */
     static List<ServerHook> hooks() {
-        return List.of(ServiceManager.of(System.getenv()));
+        return List.of(ServiceManager.of(System.getenv()), new CompilerPriority());
     }
 
     public static void main(String[] arguments) {

@@ -1,10 +1,8 @@
 package io.meshkit.server.systemd;
 
+import io.meshkit.server.lifecycle.CFunctions;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
@@ -71,14 +69,8 @@ record NotifySocket(String name) {
         private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
         private static final ValueLayout POINTER = ValueLayout.ADDRESS;
 
-        static final MethodHandle SOCKET = function("socket", INT, INT, INT, INT);
-        static final MethodHandle SEND_TO = function("sendto", LONG, INT, POINTER, LONG, INT, POINTER, INT);
-        static final MethodHandle CLOSE = function("close", INT, INT);
-
-        private static MethodHandle function(String name, MemoryLayout returnType, MemoryLayout... arguments) {
-            Linker linker = Linker.nativeLinker();
-            return linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(returnType, arguments));
-        }
+        static final MethodHandle SOCKET = CFunctions.find("socket", INT, INT, INT, INT);
+        static final MethodHandle SEND_TO = CFunctions.find("sendto", LONG, INT, POINTER, LONG, INT, POINTER, INT);
+        static final MethodHandle CLOSE = CFunctions.find("close", INT, INT);
     }
 }
