@@ -13,7 +13,9 @@ import java.util.Map;
 final class WarmUp {
     private static final int STEADY_ROUNDS = 3;
     private static final double GAIN_MAX = 1.1;
-    private static final double BUSY_COMPILERS_MAX = 0.1;
+
+    /** Compilation never ends completely, and on a busy machine the compilers mostly wait for a CPU. */
+    private static final double BUSY_COMPILERS_MAX = 0.25;
 
     private final Map<BenchmarkPlan.Cell, Double> bestPerSecond = new HashMap<>();
     private int rounds;
