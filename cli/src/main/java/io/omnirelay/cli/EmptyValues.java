@@ -67,6 +67,8 @@ final class EmptyValues {
                             "--host-header",
                             "--tls-server-name",
                             "--tls-ca-file")),
+            // Released scripts pass an empty prefix for the root folder.
+            Map.entry("mesh config import", Set.of("--prefix")),
             Map.entry("mesh leaders campaign", Set.of("--kind")),
             Map.entry("mesh access bindings grant", Set.of("--id")),
             Map.entry("mesh access tokens issue", Set.of("--batch")),

@@ -20,6 +20,8 @@ import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.LogEntry;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.SeedAccessRequest;
+import io.meshkit.v1.WhoAmIRequest;
+import io.meshkit.v1.WhoAmIResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +78,9 @@ public final class DomainRegistry implements AutoCloseable {
     public synchronized Message answer(Message request) {
         if (request instanceof GetQuorumStatusRequest) {
             return GetQuorumStatusResponse.newBuilder().setFeatureLevel(level).build();
+        }
+        if (request instanceof WhoAmIRequest) {
+            return WhoAmIResponse.newBuilder().addScopes("mesh.admin").build();
         }
         if (Queries.isQuery(request.getDescriptorForType())) {
             return switch (Queries.execute(store, request)) {

@@ -21,6 +21,7 @@ class GitGuideTest extends GrantedCredentials {
         assertThat(follow("orders"))
                 .anyMatch(diff -> diff.exitCode() == 1 && diff.out().contains("would be: 5 created"));
         follow("billing");
+        assertThat(admin.ok("mesh", "audit", "list", "--outcome", "denied")).doesNotContain("GetQuorumStatus");
         Path file = state.resolve("orders/mesh/orders.yaml");
         String records = Files.readString(file);
         String billing = admin.ok("mesh", "export", "--for-git").replaceAll("(?m)^.*orders.*\n", "");

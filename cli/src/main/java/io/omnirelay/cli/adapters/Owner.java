@@ -2,7 +2,7 @@ package io.omnirelay.cli.adapters;
 
 import java.util.Locale;
 
-/** Who decides the value of a record's field. {@link Ownership} assigns the owners. */
+/** Who decides the value of a record's field. {@link FieldOwners} assigns the owners. */
 public enum Owner {
     /** The files that are applied. */
     FILE,

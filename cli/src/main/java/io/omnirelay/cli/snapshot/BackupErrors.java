@@ -29,7 +29,7 @@ final class BackupErrors {
                 ErrorCode.INVALID_REQUEST,
                 name + " is not a backup",
                 "Specify a file written by omnirelay mesh backup save. To load a file of records, use omnirelay"
-                        + " mesh import.");
+                        + " mesh import FILE.");
     }
 
     static RegistryException unsupportedFormat(String name, int format, int newestFormat) {

@@ -110,6 +110,30 @@ class ApplySetTest extends ApplyFixture {
     }
 
     @Test
+    void recordsThatAnOverlappingJobForgets_areStillPruned() {
+        piped(PRUNE, services("one"));
+        before("PutQuota", () -> piped(PRUNE, services("one")));
+
+        Cli.Result slowJob = piped(PRUNE, services("one") + "quotas: [{namespace: n}]");
+
+        assertThat(slowJob.out()).contains("another apply has changed the set a");
+        assertThat(piped(PRUNE, services("one")).out()).startsWith("- quota n");
+    }
+
+    @Test
+    void bindings_stayOutOfGit_unlessAskedFor_andRevokingOneOfASetWarns() {
+        piped(
+                PRUNE,
+                "bindings: [{id: b, principal: carol, role: mesh.operate}, {id: c, principal: carol, role: mesh.read}]");
+
+        assertThat(mesh("export --for-git")).doesNotContain("carol");
+        assertThat(mesh("export --for-git --only bindings")).contains("carol");
+        assertThat(cli.run("mesh", "access", "bindings", "revoke", "b", "--yes").err())
+                .contains("b belongs to the set a");
+        assertThat(cli.run("mesh", "access", "end", "carol", "--yes").err()).contains("c belongs to the set a");
+    }
+
+    @Test
     void recordThatMovesJustBeforeItsRemoval_stays() {
         piped(PRUNE, services("one", "two"));
         before("DeleteService", () -> piped("apply --set b --override set", services("two")));

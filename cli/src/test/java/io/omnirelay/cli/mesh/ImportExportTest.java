@@ -75,7 +75,7 @@ class ImportExportTest {
     private List<String> changes() {
         return registry.server().calls().stream()
                 .map(FakeRegistry.Call::method)
-                .filter(method -> !method.startsWith("Get") && !method.startsWith("List"))
+                .filter(method -> !method.matches("Get.*|List.*|WhoAmI"))
                 .toList();
     }
 

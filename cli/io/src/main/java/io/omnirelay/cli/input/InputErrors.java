@@ -31,7 +31,7 @@ public final class InputErrors {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 file + " is larger than " + (bytesMax >> 20) + " MiB, the limit of this command",
-                "For a file of records, use omnirelay mesh import, which has no size limit for such files. For keys from etcd or Consul, export and import one prefix at a time.");
+                "For a file of records, use omnirelay mesh import FILE, which has no size limit for such files. For keys from etcd or Consul, export and import one prefix at a time.");
     }
 
     static RegistryException empty(String file) {

@@ -108,11 +108,11 @@ public final class BindingsCommand {
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
             @Mixin MutationFlags flags) {
+        flags.confirm("revoke", id, access.mesh.streams());
         return access.mesh.mutate(
                 AccessServiceGrpc.getRevokeAccessMethod(),
                 RevokeAccessRequest.newBuilder().setId(id).setForce(force).build(),
                 flags,
-                "revoke",
-                id);
+                response -> EarlierBindings.warnIfInSet(response.getBinding(), access.mesh.streams()));
     }
 }

@@ -7,9 +7,11 @@ import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RevokeAccessRequest;
+import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
 import java.util.List;
 
 /**
@@ -64,12 +66,24 @@ final class EarlierBindings {
         return bindings;
     }
 
-    void revoke(MutationOptions options) {
+    void revoke(MutationOptions options, Streams streams) {
         for (Binding binding : bindings) {
             session.call(
                     AccessServiceGrpc.getRevokeAccessMethod(),
                     RevokeAccessRequest.newBuilder().setId(binding.getId()).build(),
                     options);
+            warnIfInSet(binding, streams);
+        }
+    }
+
+    /** Warns that a revoked binding will come back, if a named set has applied it. */
+    static void warnIfInSet(Binding revoked, Streams streams) {
+        String set = FieldOwners.setOf(revoked);
+        if (!set.isEmpty()) {
+            streams.err()
+                    .println(
+                            "warning: the binding " + revoked.getId() + " belongs to the set " + Visible.escapeLine(set)
+                                    + ". Remove it from the set's files, or the next apply grants it again.");
         }
     }
 

@@ -120,6 +120,7 @@ final class PrincipalAccess {
                                     .setForce(force)
                                     .build(),
                             options);
+                    EarlierBindings.warnIfInSet(binding, streams);
                     bindingCount++;
                 }
             } catch (RegistryException e) {

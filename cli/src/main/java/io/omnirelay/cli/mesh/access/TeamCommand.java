@@ -219,7 +219,7 @@ public final class TeamCommand implements Callable<Integer> {
         List<Binding> rights = new ArrayList<>(grant(session, bindings));
         EarlierBindings remaining = earlier.without(rights);
         if (replace) {
-            remaining.revoke(options());
+            remaining.revoke(options(), streams);
         } else {
             remaining.warnOfOtherRights(principal, streams);
             rights.addAll(remaining.all());

@@ -5,8 +5,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.Region;
+import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.Owner;
-import io.omnirelay.cli.adapters.Ownership;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.QuorumLevel;
@@ -80,7 +80,8 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--for-git",
             description =
                     "Export only what files own, for apply --set: no peers that have a lease or have left, no states such as"
-                            + " cordons, and no owners of shards.")
+                            + " cordons, and no owners of shards. Bindings are exported only with --only, because an apply would"
+                            + " restore those that were revoked since.")
     boolean forGit;
 
     private List<Region> regions = List.of();
@@ -89,6 +90,9 @@ public final class ExportCommand implements Callable<Integer> {
     public Integer call() {
         Streams streams = mesh.streams();
         List<RecordAdapter> kinds = new ArrayList<>(RecordAdapters.selectByListNames(onlyKinds));
+        if (forGit && onlyKinds == null) {
+            kinds.remove(RecordAdapters.BINDING);
+        }
         // An export of an invalidated region must not continue at the primary.
         try (Session session = Session.ofOneRegion(mesh.global(), streams, PAGE_TIMEOUT_DEFAULT)) {
             if (onlyKinds == null && QuorumLevel.isKnownToBeAtFirstLevel(session)) {
@@ -143,9 +147,9 @@ public final class ExportCommand implements Callable<Integer> {
         Iterator<Message> records = recordClient
                 .listAll(kind)
                 .filter(record -> kind.isExported(record, regions))
-                .filter(record -> !forGit || Ownership.ofRecord(record) == Owner.FILE)
+                .filter(record -> !forGit || FieldOwners.ofRecord(record) == Owner.FILE)
                 .<Message>map(kind::withoutServerFields)
-                .map(record -> forGit ? Ownership.fileFields(record) : record)
+                .map(record -> forGit ? FieldOwners.fileFields(record) : record)
                 .iterator();
         try {
             // Fetch the first page here, so that a denial is caught before anything of this kind is written.

@@ -4,15 +4,15 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Shard;
+import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.Owner;
-import io.omnirelay.cli.adapters.Ownership;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The rules of {@code mesh apply} and {@code diff}, which respect the {@link Ownership} of each field. Thread-safe. */
+/** The rules of {@code mesh apply} and {@code diff}, which respect the {@link FieldOwners} of each field. Thread-safe. */
 public final class ApplyRules extends WriteRules {
     private final ApplyOptions options;
 
@@ -37,7 +37,7 @@ public final class ApplyRules extends WriteRules {
 
     @Override
     boolean mayCreate(Message record) {
-        return options.mayWrite(Ownership.ofRecord(record));
+        return options.mayWrite(FieldOwners.ofRecord(record));
     }
 
     @Override
@@ -45,7 +45,7 @@ public final class ApplyRules extends WriteRules {
         if (record instanceof Peer peer) {
             absentPeers.add(peer.getId());
         }
-        return List.of(new Kept(Ownership.ofRecord(record), new Difference("exists", "false", "true")));
+        return List.of(new Kept(FieldOwners.ofRecord(record), new Difference("exists", "false", "true")));
     }
 
     @Override
@@ -53,8 +53,8 @@ public final class ApplyRules extends WriteRules {
         Message created = record instanceof Shard shard && refersToAbsentPeer(shard)
                 ? shard.toBuilder().clearOwnerNodeId().clearLeaderId().build()
                 : record;
-        return hasSet() && Ownership.ofRecord(record) == Owner.FILE
-                ? Ownership.withSet(created, options.set())
+        return hasSet() && FieldOwners.ofRecord(record) == Owner.FILE
+                ? FieldOwners.withSet(created, options.set())
                 : created;
     }
 
@@ -64,24 +64,24 @@ public final class ApplyRules extends WriteRules {
 
     @Override
     Plan plan(RecordAdapter adapter, Message fileRecord, Message storedRecord) {
-        Owner storedOwner = Ownership.ofRecord(storedRecord);
-        Owner recordOwner = storedOwner == Owner.FILE ? Ownership.ofRecord(fileRecord) : storedOwner;
-        boolean hasProcess = Ownership.isHeld(storedRecord)
+        Owner storedOwner = FieldOwners.ofRecord(storedRecord);
+        Owner recordOwner = storedOwner == Owner.FILE ? FieldOwners.ofRecord(fileRecord) : storedOwner;
+        boolean hasProcess = FieldOwners.isHeld(storedRecord)
                 || (fileRecord instanceof Shard shard
                         && (autoBalancedNamespaces.contains(shard.getNamespace()) || refersToAbsentPeer(shard)));
         Message current = adapter.withoutServerFields(storedRecord);
-        Message record = Ownership.withSet(fileRecord, setFor(fileRecord, current, recordOwner));
+        Message record = FieldOwners.withSet(fileRecord, setFor(fileRecord, current, recordOwner));
         Message normalized = adapter.normalized(record, current, autoBalancedNamespaces);
 
         Message.Builder desired = normalized.toBuilder();
         List<Kept> kept = new ArrayList<>();
         List<Difference> undone = new ArrayList<>();
         for (FieldDescriptor field : record.getDescriptorForType().getFields()) {
-            Owner owner = Ownership.ofField(field, recordOwner, hasProcess);
+            Owner owner = FieldOwners.ofField(field, recordOwner, hasProcess);
             if (owner == Owner.FILE) {
                 continue;
             }
-            boolean isOmittedState = Ownership.isState(field) && !record.hasField(field);
+            boolean isOmittedState = FieldOwners.isState(field) && !record.hasField(field);
             if (!options.mayWrite(owner) || (isOmittedState && hasSet())) {
                 copy(field, current, desired);
             }
@@ -100,9 +100,9 @@ public final class ApplyRules extends WriteRules {
 
     /** Returns the set to which the record should belong, or "". A plain apply does not take it out of its set. */
     private String setFor(Message fileRecord, Message current, Owner recordOwner) {
-        String storedSet = Ownership.setOf(current);
+        String storedSet = FieldOwners.setOf(current);
         if (!hasSet() || recordOwner != Owner.FILE) {
-            return Ownership.setOf(fileRecord).isEmpty() ? storedSet : Ownership.setOf(fileRecord);
+            return FieldOwners.setOf(fileRecord).isEmpty() ? storedSet : FieldOwners.setOf(fileRecord);
         }
         if (!storedSet.isEmpty()
                 && !storedSet.equals(options.set())

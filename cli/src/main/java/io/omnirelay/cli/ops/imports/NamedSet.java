@@ -6,8 +6,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.Owner;
-import io.omnirelay.cli.adapters.Ownership;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.adapters.Reference;
@@ -32,16 +32,19 @@ import java.util.stream.Collectors;
  *
  * <p>A record is removed only if the {@link SetInventory} lists it, it has the set's label, and no process owns it. A
  * name is added to the inventory before its record is written, and dropped after the record is removed, so a run that
- * stops halfway loses track of nothing.
+ * stops halfway loses track of nothing. A run that has written records writes the inventory again afterwards, because
+ * an overlapping run may have dropped their names while they did not exist yet.
  */
 public final class NamedSet {
     private static final int IN_FLIGHT_MAX = 64;
+    private static final int WRITE_ATTEMPTS_MAX = 5;
 
     private final RecordClient client;
     private final MutationOptions options;
     private final ApplyOptions apply;
     private final Consumer<String> notes;
     private final SetInventory inventory;
+    private final Map<RecordAdapter, Set<String>> members = new HashMap<>();
 
     /** The names that the inventory lists and the files do not, in the order in which the kinds can be removed. */
     private final Map<RecordAdapter, List<String>> departedNames = new LinkedHashMap<>();
@@ -62,11 +65,10 @@ public final class NamedSet {
         this.options = options;
         this.apply = apply;
         this.notes = notes;
-        Map<RecordAdapter, Set<String>> members = new HashMap<>();
         Set<Reference> foreignRecords = new HashSet<>();
         records.forEach((kind, record) -> {
             String name = RecordKinds.nameOf(record);
-            if (Ownership.ofRecord(record) == Owner.FILE) {
+            if (FieldOwners.ofRecord(record) == Owner.FILE) {
                 members.computeIfAbsent(kind, unused -> new HashSet<>()).add(name);
             } else {
                 foreignRecords.add(new Reference(kind.kind(), name));
@@ -92,6 +94,40 @@ public final class NamedSet {
 
     /** Prunes the records that have left the files, or says why it does not. Call it after the files are applied. */
     public void finish(ImportRun run, ImportSummary summary) {
+        try {
+            if (!options.getDryRun() && summary.count(Outcome.CREATED) + summary.count(Outcome.CHANGED) > 0) {
+                confirmMembers();
+            }
+            pruneOrExplain(run, summary);
+        } catch (RegistryException e) {
+            Message document = RecordAdapters.CONFIG.recordNamed(inventory.documentName());
+            run.report(ImportResult.failed(RecordAdapters.CONFIG, document, e.detail()));
+        }
+    }
+
+    /** Throws if another run has changed the inventory, after adding this run's names to it again. */
+    private void confirmMembers() {
+        RegistryException conflict = null;
+        SetInventory current = inventory;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                current.write();
+                break;
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.REVISION_MISMATCH || attempt == WRITE_ATTEMPTS_MAX) {
+                    throw e;
+                }
+                conflict = e;
+                current = new SetInventory(client, options, apply.set());
+                members.forEach(current::add);
+            }
+        }
+        if (conflict != null) {
+            throw conflict;
+        }
+    }
+
+    private void pruneOrExplain(ImportRun run, ImportSummary summary) {
         int departedCount = departedNames.values().stream().mapToInt(List::size).sum();
         if (departedCount == 0) {
             return;
@@ -105,12 +141,7 @@ public final class NamedSet {
             notes.accept(departed + ", but nothing is pruned unless all other records are applied");
         } else {
             notes.accept(departed);
-            try {
-                prune(run, summary);
-            } catch (RegistryException e) {
-                Message document = RecordAdapters.CONFIG.recordNamed(inventory.documentName());
-                run.report(ImportResult.failed(RecordAdapters.CONFIG, document, e.detail()));
-            }
+            prune(run, summary);
         }
     }
 
@@ -137,9 +168,9 @@ public final class NamedSet {
         forEachCall(names, name -> client.get(kind, kind.recordNamed(name)), run, (name, call) -> {
             try {
                 Message record = call.join();
-                if (!Ownership.setOf(record).equals(apply.set())) {
+                if (!FieldOwners.setOf(record).equals(apply.set())) {
                     noteNotPruned(kind, name, "it does not have the set's label");
-                } else if (Ownership.ofRecord(record) != Owner.FILE) {
+                } else if (FieldOwners.ofRecord(record) != Owner.FILE) {
                     noteNotPruned(kind, name, "a process has taken it over");
                 } else {
                     members.add(record);

@@ -10,7 +10,7 @@ import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.MutationOptions;
-import io.omnirelay.cli.adapters.Ownership;
+import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import java.util.Collection;
@@ -26,6 +26,8 @@ import java.util.concurrent.CompletionException;
  * kinds of records that it may not list. Not thread-safe.
  */
 final class SetInventory {
+    private static final String GENERATION = "meshkit.io/generation";
+
     private final RecordClient client;
     private final MutationOptions options;
     private final String set;
@@ -81,12 +83,18 @@ final class SetInventory {
 
     /** Writes the lists if they have changed. It fails if another apply has written them since they were read. */
     void save() {
-        if (lists.build().equals(stored.getDocument())) {
-            return;
+        if (!lists.build().equals(stored.getDocument())) {
+            write();
         }
+    }
+
+    /** As {@link #save}, but also writes unchanged lists, so that an apply which has read them earlier cannot save. */
+    void write() {
         ConfigDocument.Builder desired =
                 stored.toBuilder().setName(documentName()).setDocument(lists);
-        desired.getMetaBuilder().putLabels(Ownership.INVENTORY_LABEL, set);
+        desired.getMetaBuilder()
+                .putLabels(FieldOwners.INVENTORY_LABEL, set)
+                .putAnnotations(GENERATION, Long.toString(stored.getMeta().getVersion() + 1));
         Message request = Objects.requireNonNull(RecordAdapters.CONFIG.updateRequest(desired.build(), stored));
         MutationOptions.Builder conditional = stored.hasMeta()
                 ? options.toBuilder().setIfMatch(Etags.etagOf(stored.getMeta()))
@@ -122,7 +130,7 @@ final class SetInventory {
             throw SetErrors.inventoryFailed(documentName(), e);
         }
         if (!document.getMeta()
-                .getLabelsOrDefault(Ownership.INVENTORY_LABEL, "")
+                .getLabelsOrDefault(FieldOwners.INVENTORY_LABEL, "")
                 .equals(set)) {
             throw SetErrors.notAnInventory(documentName(), set);
         }

@@ -17,7 +17,7 @@ import java.util.Map;
  * Gives each field of a record one {@link Owner}, for {@code mesh export}, {@code diff} and {@code apply}. It does not
  * cover the fields that only the registry writes, which {@link RecordAdapter#withoutServerFields} removes.
  */
-public final class Ownership {
+public final class FieldOwners {
     /** The label on a record that names the set to which it belongs. */
     public static final String SET_LABEL = "meshkit.io/set";
 
@@ -41,7 +41,7 @@ public final class Ownership {
             row("Shard.owner_node_id", OPERATOR, PROCESS),
             row("Shard.leader_id", OPERATOR, PROCESS));
 
-    private Ownership() {}
+    private FieldOwners() {}
 
     private static Map.Entry<String, Row> row(String field, Owner withoutProcess, Owner withProcess) {
         return Map.entry("meshkit.v1." + field, new Row(withoutProcess, withProcess));
@@ -81,7 +81,7 @@ public final class Ownership {
     public static Message fileFields(Message record) {
         Message.Builder builder = withSet(record, "").toBuilder();
         record.getDescriptorForType().getFields().stream()
-                .filter(Ownership::isState)
+                .filter(FieldOwners::isState)
                 .forEach(builder::clearField);
         return builder.build();
     }
