@@ -34,6 +34,8 @@ public final class NodeFlags {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:Tier0InvokeNotifyFreqLog=4",
             "-XX:Tier0ProfileDelayFactor=0.1",
+            "-XX:Tier2InvokeNotifyFreqLog=13",
+            "-XX:Tier2BackedgeNotifyFreqLog=21",
             "-XX:Tier2ProfileDelayFactor=20",
             "-XX:Tier4InvocationThreshold=2000",
             "-XX:CICompilerCount=9",
