@@ -30,8 +30,15 @@ public final class CompilerPriority implements ServerHook {
      */
     private static final int NICE = 10;
 
+    private boolean hasRun;
+
+    /** Acts at the first step, because C2 would otherwise slow down the start. */
     @Override
-    public void started() {
+    public void starting(String step) {
+        if (hasRun) {
+            return;
+        }
+        hasRun = true;
         // A thread that the JVM adds later would inherit the priority of the compiler thread that starts it.
         if (Files.isDirectory(THREADS) && hasFixedCompilerThreads()) {
             lower();
