@@ -121,6 +121,16 @@ class ApplySetTest extends ApplyFixture {
     }
 
     @Test
+    void recordThatAppearsJustBeforeItsNameIsDropped_isStillPruned() {
+        piped(PRUNE, services("one", "late"));
+        mesh("services delete late --yes");
+        before("PatchConfig", () -> piped(PRUNE, services("one", "late")));
+
+        assertThat(piped(PRUNE, services("one")).out()).contains("another apply has changed the set a");
+        assertThat(piped(PRUNE, services("one")).out()).startsWith("- service late");
+    }
+
+    @Test
     void bindings_stayOutOfGit_unlessAskedFor_andRevokingOneOfASetWarns() {
         piped(
                 PRUNE,

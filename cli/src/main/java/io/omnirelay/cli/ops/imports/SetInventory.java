@@ -26,7 +26,8 @@ import java.util.concurrent.CompletionException;
  * kinds of records that it may not list. Not thread-safe.
  */
 final class SetInventory {
-    private static final String GENERATION = "meshkit.io/generation";
+    /** The key of a number that makes each write a change. The registry ignores a write of the same content. */
+    private static final String GENERATION = "generation";
 
     private final RecordClient client;
     private final MutationOptions options;
@@ -90,11 +91,14 @@ final class SetInventory {
 
     /** As {@link #save}, but also writes unchanged lists, so that an apply which has read them earlier cannot save. */
     void write() {
+        lists.putFields(
+                GENERATION,
+                Value.newBuilder()
+                        .setNumberValue((double) stored.getMeta().getVersion() + 1)
+                        .build());
         ConfigDocument.Builder desired =
                 stored.toBuilder().setName(documentName()).setDocument(lists);
-        desired.getMetaBuilder()
-                .putLabels(FieldOwners.INVENTORY_LABEL, set)
-                .putAnnotations(GENERATION, Long.toString(stored.getMeta().getVersion() + 1));
+        desired.getMetaBuilder().putLabels(FieldOwners.INVENTORY_LABEL, set);
         Message request = Objects.requireNonNull(RecordAdapters.CONFIG.updateRequest(desired.build(), stored));
         MutationOptions.Builder conditional = stored.hasMeta()
                 ? options.toBuilder().setIfMatch(Etags.etagOf(stored.getMeta()))
