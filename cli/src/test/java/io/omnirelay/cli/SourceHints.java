@@ -15,7 +15,7 @@ final class SourceHints {
     private static final Pattern COMMAND =
             Pattern.compile("(?<![\\w/.-])omnirelay ((?:(?![.,:;?](?: |$))[^`'()|\n])+)");
 
-    /** What precedes a command that the reader is told to run, as opposed to one that is only mentioned. */
+    /** What precedes a command that the reader should run, as opposed to one that is only mentioned. */
     private static final Pattern SUGGESTING =
             Pattern.compile("(?i)(^|\n|[:|] |\\b(run|running|use|with|see|repeat) ) *[`']?$");
 

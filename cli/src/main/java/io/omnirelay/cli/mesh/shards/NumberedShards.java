@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.shards;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.Shard;
@@ -21,8 +22,7 @@ import java.util.regex.Pattern;
 final class NumberedShards {
     private static final Pattern ID = Pattern.compile("shard-(0|[1-9]\\d{0,8})");
 
-    /** The API's limit on the operations of one transaction. */
-    private static final int BATCH_MAX = 256;
+    private static final int BATCH_MAX = DomainLimits.TRANSACTION_OPERATIONS_MAX;
 
     private NumberedShards() {}
 
