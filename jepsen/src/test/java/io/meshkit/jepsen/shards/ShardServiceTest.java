@@ -165,6 +165,48 @@ class ShardServiceTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rolloutAfterAnEarlyCrash_doesNotPileTheShardsOnTheOldWorkers(boolean keepsIds) {
+        startFleet(10, 200);
+        List<SimWorker> oldWorkers = world.liveWorkers();
+        SimWorker unlucky = world.worker("unlucky").start();
+        world.passSeconds(20);
+        unlucky.process.kill();
+        world.passSeconds(15);
+        world.resetCounts();
+
+        for (SimWorker worker : oldWorkers) {
+            worker.stop();
+            world.passSeconds(1);
+            worker.successor(keepsIds ? worker.id : worker.id + "-next").start();
+            world.passSeconds(3);
+            // The fair share is 20.
+            assertThat(world.servedCounts().values()).allMatch(count -> count <= 45);
+        }
+        assertThat(world.servers()).hasSize(200);
+        assertThat(world.idleSecondsMax()).isLessThan(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rolloutOfABrokenVersion_leavesTheShardsWithTheOldWorkers(boolean keepsIds) {
+        startFleet(6, 60);
+        world.keepsIds = keepsIds;
+        List<SimWorker> oldWorkers = world.liveWorkers();
+        for (int i = 0; i < 5; i++) {
+            oldWorkers.get(i).stop();
+            world.worker("broken" + i)
+                    .with(worker -> worker.health = Health.CRASHES)
+                    .start();
+            world.passSeconds(120);
+        }
+
+        // Each broken worker may have one shard on trial.
+        assertThat(world.servedCounts().get("w5")).isGreaterThanOrEqualTo(55);
+        assertThat(world.idleSecondsMax()).isLessThan(30);
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {20, 150})
     void shardThatLoadsSlowly_isServedByItsOldHolderMeanwhile(int loadSeconds) {
         startFleet(3, 16);

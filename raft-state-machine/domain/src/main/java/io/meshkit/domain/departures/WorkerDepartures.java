@@ -90,6 +90,12 @@ public final class WorkerDepartures {
                 .orElse(null);
     }
 
+    /** Returns true if the node's last worker ended because its lease expired. */
+    public boolean hasCrashed(String nodeId) {
+        Departure departure = ofNode(nodeId);
+        return departure != null && departure.getRestartWindowMs() == 0;
+    }
+
     /** Returns the departure of the holder if its lease has expired, otherwise null. */
     public @Nullable Departure crashOf(ShardHolder holder) {
         Departure departure = ofNode(holder.getNodeId());

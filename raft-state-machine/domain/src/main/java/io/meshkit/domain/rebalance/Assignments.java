@@ -44,6 +44,7 @@ final class Assignments {
     private final Balancer balancer;
     private final SuspectShards suspects;
     private final List<List<String>> healthyGroups;
+    private final List<String> nodesIfMostAreUnproven;
     private final List<String> failingNodes;
     /** The failing nodes that may still get a shard with which to prove themselves. */
     private final TreeSet<String> dueForTrial;
@@ -59,6 +60,7 @@ final class Assignments {
         this.balancer = balancer;
         this.suspects = new SuspectShards(snapshot);
         this.healthyGroups = snapshot.ranking().healthyGroups();
+        this.nodesIfMostAreUnproven = snapshot.ranking().nodesIfMostAreUnproven();
         this.failingNodes = snapshot.ranking().failingNodes();
         this.dueForTrial = new TreeSet<>(snapshot.ranking().dueForTrial());
         dueForTrial.retainAll(new TreeSet<>(failingNodes));
@@ -126,7 +128,7 @@ final class Assignments {
     private String nextOwner(ShardLoad shard) {
         Peer peer = shard.owner().isEmpty() ? null : PEER.get(view, PEER.ref(shard.owner()));
         if (!snapshot.policy().isManual() || (peer != null && peer.getHandsOver())) {
-            Node node = backToHolder(shard).orElseGet(() -> balancer.assign(shard));
+            Node node = backToHolder(shard).or(() -> includingUnproven(shard)).orElseGet(() -> balancer.assign(shard));
             for (int i = 0; node == null && i < healthyGroups.size(); i++) {
                 node = balancer.assign(shard, healthyGroups.get(i));
             }
@@ -172,6 +174,15 @@ final class Assignments {
                 && balancer.distribution().indexOf(holder) >= 0
                 && snapshot.owners().eligibility(holder).refusal() == null;
         return Optional.ofNullable(mayStay ? balancer.assign(shard, List.of(holder)) : null);
+    }
+
+    /**
+     * A rollout can replace workers faster than they prove themselves, and the last old worker would end up with all
+     * shards. The shards of a worker that has crashed early still go to the proven ones.
+     */
+    private Optional<Node> includingUnproven(ShardLoad shard) {
+        boolean mayRisk = shard.isServed() || !ShardFailures.isEarlyCrash(shard.failure());
+        return Optional.ofNullable(mayRisk ? balancer.assign(shard, nodesIfMostAreUnproven) : null);
     }
 
     private boolean isMoveDue(ShardLoad shard) {

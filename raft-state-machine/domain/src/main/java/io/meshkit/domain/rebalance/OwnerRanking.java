@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Ranks the nodes of a namespace whose {@link Eligibility} lets them receive shards. The best are the nodes in the best
@@ -121,15 +122,16 @@ final class OwnerRanking {
             observationsMs.add(ShardFailures.observationMs(crash));
             lastEarlyCrashMs = Math.max(lastEarlyCrashMs, Times.unixMs(crash.getFailedAt()));
         });
-        List<String> usable = eligible.stream()
-                .map(NodeInfo::id)
-                .filter(id -> !isFailing(id) && !isOutranked(id))
-                .toList();
+        List<String> usable = usableNodes().map(NodeInfo::id).toList();
         // The strictest test that any node passes applies. If none passes any, all are equal.
         observationsMs.descendingSet().stream()
                 .filter(observationMs -> usable.stream().anyMatch(id -> hasServedFor(id, observationMs)))
                 .findFirst()
                 .ifPresent(observationMs -> usable.forEach(id -> checkProof(id, observationMs)));
+    }
+
+    private Stream<NodeInfo> usableNodes() {
+        return eligible.stream().filter(node -> !isFailing(node.id()) && !isOutranked(node.id()));
     }
 
     private void checkProof(String nodeId, long observationMs) {
@@ -185,6 +187,21 @@ final class OwnerRanking {
                 .forEach(node ->
                         groups.computeIfAbsent(node, _ -> new ArrayList<>()).add(node.id()));
         return List.copyOf(groups.values());
+    }
+
+    /**
+     * Returns the proven and the unproven nodes together, if the proven ones alone would get more than twice their
+     * share, and otherwise none. Unproven nodes whose last worker crashed do not count.
+     */
+    List<String> nodesIfMostAreUnproven() {
+        List<NodeInfo> nodes = usableNodes()
+                .filter(node ->
+                        !unproven.contains(node.id()) || !owners.departures().hasCrashed(node.id()))
+                .toList();
+        double provenSurplus = nodes.stream()
+                .mapToDouble(node -> unproven.contains(node.id()) ? -node.weight() : node.weight())
+                .sum();
+        return provenSurplus < 0 ? nodes.stream().map(NodeInfo::id).toList() : List.of();
     }
 
     List<String> failingNodes() {
