@@ -89,6 +89,9 @@ public final class ShardWorkers {
         fleet.kill("worker-1");
         awaitAllShardsHaveWorkers();
 
+        // The registry suspects a shard whose holders fail one right after the other, and delays its next start.
+        Thread.sleep(LEASE_MS);
+
         Report.Phase pausePhase = beginPhase("paused a worker for a minute", LEASE_MS + HANDOVER_MS);
         pausePhase.departures.put(System.nanoTime(), "worker-2");
         fleet.pause("worker-2", PAUSE_MS);
