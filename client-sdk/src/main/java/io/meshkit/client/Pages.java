@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.api.internal.ListResponses;
 import io.meshkit.v1.PageRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,7 +49,7 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
      * @param type the element type of the response's repeated message field
      */
     public <E extends Message> Stream<E> records(Class<E> type) {
-        return stream().flatMap(page -> recordsOf(page).stream()).map(type::cast);
+        return stream().flatMap(page -> ListResponses.records(page).stream()).map(type::cast);
     }
 
     /**
@@ -59,16 +60,6 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
         RecordCollector<E> collector = new RecordCollector<>(type);
         collector.fetch(request);
         return client.onCallbackExecutor(collector);
-    }
-
-    private static List<?> recordsOf(Message page) {
-        for (FieldDescriptor field : page.getDescriptorForType().getFields()) {
-            if (field.isRepeated() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isMapField()) {
-                return (List<?>) page.getField(field);
-            }
-        }
-        throw new IllegalArgumentException(page.getDescriptorForType().getFullName()
-                + " is not the response of a list RPC: it has no repeated field of records");
     }
 
     private static FieldDescriptor requireField(Descriptor message, String name) {
@@ -133,7 +124,7 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
                 return;
             }
             try {
-                recordsOf(page).forEach(record -> records.add(type.cast(record)));
+                ListResponses.records(page).forEach(record -> records.add(type.cast(record)));
                 Q next = nextRequest(page);
                 if (next == null) {
                     complete(Collections.unmodifiableList(records));

@@ -1,14 +1,13 @@
 package io.omnirelay.cli.common;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.api.internal.ListResponses;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.ReadInfo;
 import io.meshkit.v1.ReadOptions;
 import io.omnirelay.cli.output.Streams;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -49,7 +48,7 @@ public final class VisibleReads {
     public <Q extends Message, R extends Message, E extends Message> Stream<E> list(
             MethodDescriptor<Q, R> method, Q request, Class<E> type) {
         return session.client().pages(method, request(request), session.settings()).stream()
-                .flatMap(page -> recordsOf(observed(page)).stream())
+                .flatMap(page -> ListResponses.records(observed(page)).stream())
                 .map(type::cast);
     }
 
@@ -58,18 +57,6 @@ public final class VisibleReads {
         if (RecordKinds.names().contains(kind) && !session.rights().mayCall(method, RecordKinds.ofName(kind))) {
             throw CommonErrors.kindNotCovered(kind);
         }
-    }
-
-    /** Returns the field of a list's response that holds the records. */
-    public static FieldDescriptor recordsField(Descriptor response) {
-        return response.getFields().stream()
-                .filter(field -> field.isRepeated() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static List<?> recordsOf(Message page) {
-        return (List<?>) page.getField(recordsField(page.getDescriptorForType()));
     }
 
     private <R extends Message> R observed(R response) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.meshkit.api.internal.ListResponses;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.RecordMeta;
@@ -182,7 +183,7 @@ public final class MeshCommand {
 
     private static String listName(MethodDescriptor<?, ?> method) {
         var schema = (ProtoMethodDescriptorSupplier) Objects.requireNonNull(method.getSchemaDescriptor());
-        return VisibleReads.recordsField(schema.getMethodDescriptor().getOutputType())
+        return ListResponses.recordsField(schema.getMethodDescriptor().getOutputType())
                 .getJsonName();
     }
 

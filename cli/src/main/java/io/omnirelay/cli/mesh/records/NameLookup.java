@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.api.internal.ListResponses;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.DiscoveryServiceGrpc;
 import io.meshkit.v1.GetServiceStatusRequest;
@@ -20,7 +21,6 @@ import io.meshkit.v1.Shard;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.common.CallerRights;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.common.VisibleReads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -112,7 +112,7 @@ public final class NameLookup {
         setIfPresent(request, "namespace", namespace);
         setIfPresent(request, "search", search);
         Message response = call(method, (Q) request.build());
-        FieldDescriptor records = VisibleReads.recordsField(response.getDescriptorForType());
+        FieldDescriptor records = ListResponses.recordsField(response.getDescriptorForType());
         return ((List<Message>) response.getField(records)).stream();
     }
 

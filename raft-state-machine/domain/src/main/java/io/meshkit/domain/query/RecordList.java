@@ -1,7 +1,7 @@
 package io.meshkit.domain.query;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.api.internal.ListResponses;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.EncodedDocuments;
@@ -71,7 +71,7 @@ public record RecordList<T extends Message>(
         // extraFields are those parts of a record that are stored outside its row, because they change without a
         // revision.
         EncodedRows rows = new EncodedRows(
-                recordsField(response),
+                ListResponses.recordsField(response.getDescriptorForType()),
                 recordPage.items().stream()
                         .map(storedRecord -> new EncodedRows.Row(
                                 storedRecord.key(), storedRecord.row(), kind.extraFields(view, storedRecord.key())))
@@ -100,12 +100,5 @@ public record RecordList<T extends Message>(
         }
         T record = kind.read(row);
         return filter.test(record) ? new StoredRecord<>(kind, recordKey, row, record) : null;
-    }
-
-    private static FieldDescriptor recordsField(Message.Builder response) {
-        return response.getDescriptorForType().getFields().stream()
-                .filter(field -> field.isRepeated() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
-                .findFirst()
-                .orElseThrow();
     }
 }
