@@ -57,6 +57,13 @@ record AccessReview(Rpc rpc, CanIRequest canIRequest) {
                 : filterRefusal(grants, rule, nowMs);
     }
 
+    /** Returns the sorted ids of the bindings that each allow the call. */
+    List<String> allowingBindings(StoreView view, Grants grants, long nowMs) {
+        return grants.bindingIds(rpc.access(), nowMs).stream()
+                .filter(id -> refusal(view, grants.ofBinding(id), nowMs) == null)
+                .toList();
+    }
+
     /** Returns what action policies would require of the call, such as a reason or an approval. */
     List<PolicyRequirement> requirements(StoreView view) {
         if (rpc.kind() != VerbKind.VERB_KIND_MUTATION) {

@@ -79,7 +79,7 @@ public final class AccessRpcHandlers {
         ErrorDetail refusal = review.refusal(view, grants, nowMs);
         CanIResponse.Builder response = CanIResponse.newBuilder()
                 .setAllowed(refusal == null)
-                .addAllBindings(grants.bindingIds(rule, nowMs))
+                .addAllBindings(review.allowingBindings(view, grants, nowMs))
                 .setPrincipal(subject.principal())
                 .setScope(RpcRule.scopeName(rule.scope()))
                 .setReadInfo(info);

@@ -65,6 +65,8 @@ import io.meshkit.v1.UpsertShardRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -338,6 +340,45 @@ class AccessReviewProperties {
                     checkMutation(view, question, allowed, probe);
                 }
             }
+        }
+    }
+
+    @Property(tries = 20, edgeCases = EdgeCasesMode.NONE, seed = "1")
+    void namedBindings_areThoseThatAllowTheCallAlone(@ForAll("bindings") List<Binding> unnamed) {
+        List<Binding> bindings = IntStream.range(0, unnamed.size())
+                .mapToObj(i -> unnamed.get(i).toBuilder().setId("b" + i).build())
+                .toList();
+        Map<String, List<Boolean>> allowedAlone = new TreeMap<>();
+        for (Binding binding : bindings) {
+            allowedAlone.put(
+                    binding.getId(),
+                    reviewAll(
+                            List.of(binding), (review, view, grants) -> review.refusal(view, grants, NOW_MS) == null));
+        }
+
+        List<List<String>> named =
+                reviewAll(bindings, (review, view, grants) -> review.allowingBindings(view, grants, NOW_MS));
+
+        IntStream.range(0, PROBES.size())
+                .forEach(i -> assertThat(named.get(i))
+                        .as(PROBES.get(i).toString())
+                        .isEqualTo(allowedAlone.keySet().stream()
+                                .filter(id -> allowedAlone.get(id).get(i))
+                                .toList()));
+    }
+
+    private interface Question<T> {
+        T ask(AccessReview review, StoreView view, Grants grants);
+    }
+
+    /** Returns the answer for each probe, in a registry with these bindings. */
+    private static <T> List<T> reviewAll(List<Binding> bindings, Question<T> question) {
+        FakeReplica replica = registry(bindings, List.of());
+        try (StoreSnapshot view = replica.snapshot()) {
+            Grants grants = TestAccess.state(replica).grants(view, caller("team"));
+            return PROBES.stream()
+                    .map(probe -> question.ask(new AccessReview(probe.verb(), probe.on()), view, grants))
+                    .toList();
         }
     }
 

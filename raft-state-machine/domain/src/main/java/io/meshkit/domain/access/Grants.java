@@ -317,6 +317,14 @@ public final class Grants implements Authority {
         return List.copyOf(ids);
     }
 
+    /** Returns the permissions that one of the caller's bindings gives by itself. */
+    public Grants ofBinding(String id) {
+        return of(
+                caller,
+                allGrants.stream().filter(grant -> grant.binding().equals(id)).toList(),
+                credentialExpiresAtMs);
+    }
+
     /** Returns the caller's unexpired grants as API messages, sorted by binding. */
     public List<HeldRight> heldRights(long timeMs) {
         return allGrants.stream()
