@@ -1,6 +1,7 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
 import java.util.List;
@@ -38,13 +39,22 @@ final class FeatureLevelNote {
         if (nodesWithoutHigherLevel.size() == responses.size()) {
             return Optional.of(text);
         }
-        if (nodesWithoutHigherLevel.isEmpty()) {
-            return Optional.of(text + ": every member that answers supports a higher level. Once no rollback is"
-                    + " needed: omnirelay quorum upgrade finalize");
+        if (!nodesWithoutHigherLevel.isEmpty()) {
+            return Optional.of(text + ": not upgraded yet: " + names(nodesWithoutHigherLevel));
         }
-        return Optional.of(text + ": not upgraded yet: "
-                + nodesWithoutHigherLevel.stream()
-                        .map(GetQuorumStatusResponse::getNode)
-                        .collect(Collectors.joining(", ")));
+        String unknownMembers = view.members().stream()
+                .map(QuorumMember::getNode)
+                .filter(member -> responses.stream()
+                        .noneMatch(response -> response.getNode().equals(member)))
+                .collect(Collectors.joining(", "));
+        if (!unknownMembers.isEmpty()) {
+            return Optional.of(text + ": upgraded: " + names(responses) + "; version unknown: " + unknownMembers);
+        }
+        return Optional.of(text + ": every member supports a higher level. Once no rollback is needed:"
+                + " omnirelay quorum upgrade finalize");
+    }
+
+    private static String names(List<GetQuorumStatusResponse> responses) {
+        return responses.stream().map(GetQuorumStatusResponse::getNode).collect(Collectors.joining(", "));
     }
 }

@@ -3,6 +3,7 @@ package io.omnirelay.cli.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
 import java.util.Set;
@@ -21,6 +22,8 @@ class FeatureLevelNoteTest {
                         .setNode(id)
                         .setFeatureLevel(level)
                         .setFeatureLevelMax(known)
+                        .addMembers(QuorumMember.newBuilder().setNode("node-1"))
+                        .addMembers(QuorumMember.newBuilder().setNode("node-2"))
                         .build(),
                 null);
     }
@@ -38,5 +41,10 @@ class FeatureLevelNoteTest {
         assertThat(note(node("node-1", 1, 2), node("node-2", 0, 0)))
                 .isEqualTo("feature level 1: not upgraded yet: node-2");
         assertThat(note(node("node-1", 1, 2), node("node-2", 1, 2))).endsWith("omnirelay quorum upgrade finalize");
+    }
+
+    @Test
+    void memberThatHasNotResponded_preventsTheAdviceToFinalize() {
+        assertThat(note(node("node-1", 1, 2))).isEqualTo("feature level 1: upgraded: node-1; version unknown: node-2");
     }
 }
