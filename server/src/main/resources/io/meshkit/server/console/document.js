@@ -9,7 +9,7 @@ import {merge, textDiff} from './diff.js';
 import {ago, clock, count, who} from './format.js';
 import {noAccess} from './parts.js';
 import {canOn, mightOn, namesFor} from './rights.js';
-import {announce, link, linkWith, place, redraw} from './shell.js';
+import {announce, link, linkWith, place, redraw, redrawNow} from './shell.js';
 
 const EXTENSIONS = {yaml: 'yaml', json: 'json', properties: 'properties', text: 'txt', structured: 'json'};
 const VALIDATION_DELAY_MS = 200;
@@ -75,7 +75,7 @@ function update(draft, fields) {
     draft.error = library?.validate(draft.format, draft.text) ?? null;
     redraw();
   }, VALIDATION_DELAY_MS);
-  redraw();
+  redrawNow();
 }
 
 /** The part of a change that saving and rolling back have in common. */

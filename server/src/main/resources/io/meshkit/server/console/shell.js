@@ -18,6 +18,9 @@ export function redraw() {
   }
 }
 
+/** For an edit: a button saves the values with which it was drawn, and a click can arrive before the next frame. */
+export const redrawNow = () => draw();
+
 /** The view and its parameters, as the address has them: #mesh?region=eu-1 */
 export function place() {
   const [view, search] = location.hash.slice(1).split('?');

@@ -4,7 +4,7 @@ import {html} from './lit-html.js';
 import {button} from './action.js';
 import {may} from './api.js';
 import {count, percent, plural} from './format.js';
-import {redraw} from './shell.js';
+import {redraw, redrawNow} from './shell.js';
 
 /** The service as it was when editing began, and the edited subsets. */
 let draft = null;
@@ -109,7 +109,7 @@ function begin(service, peers) {
 
 function edit(subsets) {
   draft.subsets = subsets;
-  redraw();
+  redrawNow();
 }
 
 function editor(peers, saved) {
