@@ -112,8 +112,7 @@ public final class NameLookup {
         setIfPresent(request, "namespace", namespace);
         setIfPresent(request, "search", search);
         Message response = call(method, (Q) request.build());
-        FieldDescriptor records = ListResponses.recordsField(response.getDescriptorForType());
-        return ((List<Message>) response.getField(records)).stream();
+        return ((List<Message>) ListResponses.records(response)).stream();
     }
 
     private static void setIfPresent(Message.Builder request, String name, Object value) {

@@ -92,16 +92,18 @@ public final class WorkerDepartures {
 
     /** Returns true if the node's last worker ended because its lease expired. */
     public boolean hasCrashed(String nodeId) {
-        Departure departure = ofNode(nodeId);
-        return departure != null && departure.getRestartWindowMs() == 0;
+        return crashOfNode(nodeId) != null;
     }
 
     /** Returns the departure of the holder if its lease has expired, otherwise null. */
     public @Nullable Departure crashOf(ShardHolder holder) {
-        Departure departure = ofNode(holder.getNodeId());
-        return departure != null && departure.getLeaseId() == holder.getLeaseId() && departure.getRestartWindowMs() == 0
-                ? departure
-                : null;
+        Departure crash = crashOfNode(holder.getNodeId());
+        return crash != null && crash.getLeaseId() == holder.getLeaseId() ? crash : null;
+    }
+
+    private @Nullable Departure crashOfNode(String nodeId) {
+        Departure departure = ofNode(nodeId);
+        return departure != null && departure.getRestartWindowMs() == 0 ? departure : null;
     }
 
     private static byte[] key(String namespace) {
