@@ -136,6 +136,7 @@
     <codemirror.version>5.65.21</codemirror.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
+    <dotenv.version>3.2.0</dotenv.version>
     <envoy-api.version>1.0.49</envoy-api.version>
     <errorprone.version>2.53.0</errorprone.version>
     <flupke.version>0.9.4</flupke.version>
@@ -171,6 +172,7 @@
     <opentelemetry-proto.version>1.7.0-alpha</opentelemetry-proto.version>
     <opentelemetry-semconv.version>1.45.0</opentelemetry-semconv.version>
     <picocli.version>4.7.7</picocli.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <!-- Behind on purpose, as protoc.version. -->
     <proto-google-common-protos.version>2.41.0</proto-google-common-protos.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -562,6 +564,21 @@
         <groupId>com.jayway.jsonpath</groupId>
         <artifactId>json-path</artifactId>
         <version>${json-path.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.cdimascio</groupId>
+        <artifactId>dotenv-java</artifactId>
+        <version>${dotenv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus-metrics.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus-metrics.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
