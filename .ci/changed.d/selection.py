@@ -38,15 +38,16 @@ CHECKS_WITHOUT_BUILD = {"lint", "changed", "deploy", "alerts"}
 # Tests that concern files without naming them.
 TESTS_OF_FILES = {
     "*.md": ["DocsTest", "VersionTest"],
+    "CHANGELOG.md": ["ReleasedSurfaceTest"],
     "docs/*": ["DocsTest", "ObservabilityTest"],
     "deploy/*": ["VersionTest"],
     "deploy/observability/*": ["ObservabilityTest"],
     "samples/*": ["VersionTest"],
     "*/src/main/*": ["ArchitectureTest", "WordingTest", "ReleasedSurfaceTest", "EndToEndIT"],
     "server/src/main/*/console/*": ["ConsoleIT", "ConsoleStatesIT"],
-    "raft-state-machine/*src/main/*": ["ReleasedDataIT"],
-    "storage/src/main/*": ["ReleasedDataIT"],
-    "cli/src/test/resources/released/*": ["ReleasedDataIT", "ReleasedBackupIT", "ReleasedProgramsIT"],
+    "raft-state-machine/*src/main/*": ["ReleasedDataIT", "ReleasedCrashIT"],
+    "storage/src/main/*": ["ReleasedDataIT", "ReleasedCrashIT"],
+    "cli/src/test/resources/released/*": ["ReleasedDataIT", "ReleasedCrashIT", "ReleasedBackupIT", "ReleasedSamplesIT"],
 }
 
 # Any step may depend on these.

@@ -9,7 +9,7 @@ import io.meshkit.client.MeshKitClient;
 import io.meshkit.process.Commands;
 import io.meshkit.process.Jvm;
 import io.meshkit.v1.MutationOptions;
-import io.omnirelay.cli.surface.RunningMetrics;
+import io.omnirelay.cli.metrics.RunningMetrics;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ class QuorumIT {
                     .contains("\"entries\": 1206");
         }
         growth();
-        RunningMetrics.assertKept(data, List.of(basePort, basePort + 10, basePort + 20));
+        RunningMetrics.assertMatchTable(data, List.of(basePort, basePort + 10, basePort + 20));
         cli.ok("quorum", "hash");
         behindALoadBalancer();
         assertThat(cli.run("mesh", "peers", "resume", PEER).exitCode()).isEqualTo(6);

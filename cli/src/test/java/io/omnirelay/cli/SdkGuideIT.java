@@ -10,6 +10,7 @@ import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditOutcome;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.ListAuditRequest;
+import io.omnirelay.cli.released.Release;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URL;
@@ -23,16 +24,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the commands and the Java examples of docs/guides/sdk.md as one application, on a real node. The application has
- * exactly the credential that the guide creates.
+ * exactly the credential that the guide creates. The guide of the last release must work too.
  */
 class SdkGuideIT {
-    private static final Path GUIDE = Path.of("../docs/guides/sdk.md");
-
     /**
      * The examples become the body of {@code run}. The rest is what they take for granted, and a check of their work.
      */
@@ -71,9 +71,11 @@ class SdkGuideIT {
     @TempDir
     Path directory;
 
-    private static List<String> blocks(String language) throws IOException {
+    private Path guide;
+
+    private List<String> blocks(String language) throws IOException {
         return Pattern.compile("(?ms)^```" + language + "$(.*?)^```$")
-                .matcher(Files.readString(GUIDE))
+                .matcher(Files.readString(guide))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
@@ -84,8 +86,13 @@ class SdkGuideIT {
         return text.replace("./orders", directory.resolve("orders").toString().replace('\\', '/'));
     }
 
-    @Test
-    void examples_work_withTheCredentialOfTheGuide() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void examples_work_withTheCredentialOfTheGuide(boolean ofLastRelease) throws Exception {
+        if (ofLastRelease) {
+            Release.last().unpack(Release.SAMPLES, directory);
+        }
+        guide = (ofLastRelease ? directory : Path.of("..")).resolve("docs/guides/sdk.md");
         Cli cli = new Cli(directory);
         Path quorum = directory.resolve("quorum");
         cli.ok(

@@ -5,37 +5,40 @@ import io.meshkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a release has left: the directory of a quorum of one node, and what that quorum said of itself before it was
- * stopped. {@code src/test/released/record} makes it.
+ * The recordings of a release. The scripts in {@code src/test/released} record its data, and {@code .ci/release/record} the
+ * files in {@code surface}.
  */
-record Release(Path directory) {
-    private static final Path ALL = Path.of("src/test/resources/released");
+public record Release(Path directory) {
+    /** One node that was stopped cleanly, with records of every kind. */
+    static final String QUORUM = "quorum.tar.gz";
 
-    /** The first release had no backups, and its programs need a registry that is otherwise empty. */
-    private static final String FIRST = "1657bbb";
+    /** The samples and the guide to the SDK, which only the last release has. */
+    public static final String SAMPLES = "surface/samples.tar.gz";
 
-    /** Returns every release, beginning with the first. A release whose recording is incomplete fails its tests. */
-    static List<Release> all() throws IOException {
-        try (Stream<Path> releases = Files.list(ALL)) {
-            return releases.map(Release::new)
-                    .sorted(Comparator.comparing((Release release) -> !release.isFirst())
-                            .thenComparing(Release::directory))
-                    .toList();
-        }
+    /** The oldest comes first. */
+    private static final List<Release> ALL = Stream.of(
+                    "1657bbb", "1083c181", "b16de4e9", "21cbfb85", "0ef0dea1", "43a9bc59")
+            .map(Release::of)
+            .toList();
+
+    static Release of(String commit) {
+        return new Release(Path.of("src/test/resources/released", commit));
+    }
+
+    static List<Release> all() {
+        return ALL;
+    }
+
+    public static Release last() {
+        return ALL.getLast();
     }
 
     boolean isFirst() {
-        return toString().equals(FIRST);
-    }
-
-    /** Returns the directory of the programs that were written with this release's SDK. */
-    Path programs() {
-        return directory.resolve("programs");
+        return equals(ALL.getFirst());
     }
 
     boolean hasBackups() {
@@ -52,28 +55,28 @@ record Release(Path directory) {
         return directory.getFileName().toString();
     }
 
-    private Path archive() {
-        return directory.resolve("quorum.tar.gz");
+    /** Uses tar, which keeps the keys private to their owner. */
+    public void unpack(String archive, Path scratch) throws IOException {
+        Commands.run("tar", "-xzf", directory.resolve(archive).toString(), "-C", scratch.toString());
     }
 
-    /** Not by Java's own zip: it forgets that keys are their owner's alone. */
-    void unpack(Path scratch) throws IOException {
-        Commands.run("tar", "-xzf", archive().toString(), "-C", scratch.toString());
+    List<String> surface(String file) throws IOException {
+        return Files.readAllLines(directory.resolve("surface").resolve(file));
     }
 
-    /** As {@code quorum hash --json} said it. */
-    Json hash() throws IOException {
-        return Json.read(directory.resolve("hash.json"));
+    FeatureLevels featureLevels() throws IOException {
+        return FeatureLevels.read(directory.resolve("surface"));
     }
 
-    /** As {@code mesh export --json} said it. */
+    /** Returns the output of {@code mesh export --json} before {@link #QUORUM} was stopped. */
     Json export() throws IOException {
         return Json.read(directory.resolve("export.json.gz"));
     }
 
-    /** What the hash says of the node. */
+    /** Returns a field of the node in the output of {@code quorum hash --json} at the same time. */
     Value ofNode(String field) throws IOException {
-        return hash().struct()
+        return Json.read(directory.resolve("hash.json"))
+                .struct()
                 .getFieldsOrThrow("nodes")
                 .getListValue()
                 .getValues(0)

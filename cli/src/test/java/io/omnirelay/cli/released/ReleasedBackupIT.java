@@ -2,7 +2,6 @@ package io.omnirelay.cli.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.SAME_THREAD)
 class ReleasedBackupIT {
 
-    static List<Release> releases() throws IOException {
+    static List<Release> releases() {
         return Release.all().stream().filter(Release::hasBackups).toList();
     }
 

@@ -11,6 +11,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
@@ -26,6 +27,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.ResignRequest;
 import io.meshkit.v1.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,23 +54,27 @@ class ReleasedDataIT {
     private static final MutationOptions TEST =
             MutationOptions.newBuilder().setReason("test").build();
 
-    static List<Release> releases() throws IOException {
+    static List<Release> releases() {
         return Release.all();
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     void storedThen_opensWhole_andGoesOn(Release release, @TempDir Path scratch) throws Exception {
-        try (ReleasedQuorum quorum = ReleasedQuorum.unpack(release, scratch)) {
+        try (ReleasedQuorum quorum = ReleasedQuorum.unpack(release, Release.QUORUM, scratch)) {
             quorum.up();
-            // First: the hash is of the revision at which the quorum was stopped.
-            Json.parse(quorum.ok("quorum", "hash", "--json")).assertSaysAll(release.hash());
             Json.parse(quorum.ok("mesh", "export", "--json")).assertSaysAll(release.export());
             quorum.ok("mesh", "audit", "verify");
 
             try (MeshKitClient client = MeshKitClient.open(quorum.context())) {
+                // The leader may remove an unused record between the two lists.
+                Await.every(100).untilAsserted(() -> assertRecordsAreAsReported(client, history(client)));
                 List<AuditEntry> history = history(client);
-                assertRecordsAreAsReported(client, history);
+                assertOnlyUpkeepSince(
+                        quorum,
+                        history,
+                        (long) release.ofNode("revision").getNumberValue(),
+                        release.ofNode("chainHash").getStringValue());
                 assertHandedOutIsGood(quorum, client);
                 assertGrantsGoOn(client, history);
                 assertRulesHold(quorum, client);
@@ -78,39 +84,27 @@ class ReleasedDataIT {
             quorum.ok("quorum", "upgrade", "finalize", "--yes");
             assertThat(quorum.ok("quorum", "status")).contains("\nfeature level " + FeatureLevel.NEWEST + "\n");
 
-            String before = quorum.ok("quorum", "hash");
+            List<String> before = List.of(
+                    quorum.ok("quorum", "hash").lines().toList().getLast().split(" +"));
             quorum.down();
             quorum.renewCertificates();
             quorum.up();
-            assertOnlyUnusedRecordsHaveGone(quorum, before, quorum.ok("quorum", "hash"));
+            try (MeshKitClient client = MeshKitClient.open(quorum.context())) {
+                assertOnlyUpkeepSince(quorum, history(client), Long.parseLong(before.get(1)), before.get(3));
+            }
             quorum.ok("mesh", "audit", "verify");
-            // What came since is chained to the hash that the release itself has told.
-            quorum.ok("mesh", "audit", "verify", "--after", end(release));
             assertRefused(quorum.context(quorum.adminToken()));
         }
     }
 
-    /** From feature level 6 on, the leader removes the release's old locks, which may happen between the two hashes. */
-    private static void assertOnlyUnusedRecordsHaveGone(ReleasedQuorum quorum, String before, String after)
-            throws IOException {
-        if (after.equals(before)) {
-            return;
-        }
-        List<String> row = List.of(before.lines().toList().getLast().split(" +"));
-        long revision = Long.parseLong(row.get(1));
-        quorum.ok("mesh", "audit", "verify", "--after", revision + "=" + row.get(3));
-        try (MeshKitClient client = MeshKitClient.open(quorum.context())) {
-            assertThat(history(client))
-                    .filteredOn(entry -> entry.getRevision() > revision)
-                    .extracting(AuditEntry::getVerb)
-                    .containsOnly("RemoveUnusedRecords");
-        }
-    }
-
-    /** As {@code audit verify} shows it: revision=hash. */
-    private static String end(Release release) throws IOException {
-        return (long) release.ofNode("revision").getNumberValue() + "="
-                + release.ofNode("chainHash").getStringValue();
+    /** The history continues from the hash, and only with what the leader does by itself to an old directory. */
+    private static void assertOnlyUpkeepSince(
+            ReleasedQuorum quorum, List<AuditEntry> history, long revision, String chainHash) {
+        quorum.ok("mesh", "audit", "verify", "--after", revision + "=" + chainHash);
+        assertThat(history)
+                .filteredOn(entry -> entry.getRevision() > revision)
+                .extracting(AuditEntry::getVerb)
+                .isSubsetOf("RaiseFeatureLevel", "RemoveUnusedRecords");
     }
 
     private static List<AuditEntry> history(MeshKitClient client) {
@@ -193,16 +187,25 @@ class ReleasedDataIT {
                 .setFencingToken(then.getFencingToken())
                 .build();
         patch(client, guarded);
-        CampaignResponse now = client.call(
+        CampaignResponse queued = client.call(
                 LeadershipServiceGrpc.getCampaignMethod(),
                 CampaignRequest.newBuilder()
                         .setOptions(TEST)
                         .setScope(SCOPE)
-                        .setCandidateId(then.getLeaderId())
+                        .setCandidateId("next")
+                        .setQueue(true)
                         .setTtl(Durations.fromHours(1))
                         .build());
-        assertThat(now.getElected()).isTrue();
-        assertThat(List.of(now.getLeaseId(), now.getFencingToken())).allMatch(grant -> grant > newest);
+        client.call(
+                LeadershipServiceGrpc.getResignMethod(),
+                ResignRequest.newBuilder()
+                        .setOptions(TEST)
+                        .setScope(SCOPE)
+                        .setCandidateId(then.getLeaderId())
+                        .setLeaseId(then.getLeaseId())
+                        .build());
+        assertThat(List.of(queued.getLeaseId(), client.leadership(SCOPE).get().getFencingToken()))
+                .allMatch(grant -> grant > newest);
         assertThatThrownBy(() -> patch(client, guarded))
                 .as("the leader of then, fenced off")
                 .hasMessageContaining(ErrorCode.STALE_FENCING_TOKEN.name());

@@ -34,28 +34,41 @@ class ReleasedLogTest {
 
     private final RegistryStateMachine machine = new RegistryStateMachine(new PolicyRule());
 
-    static List<Release> releases() throws IOException {
+    static List<Release> releases() {
         return Release.all();
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     void logOfThen_makesTheStateOfThen(Release release, @TempDir Path scratch) throws Exception {
-        release.unpack(scratch);
+        release.unpack(Release.QUORUM, scratch);
         try (OrderedStore store = MemoryStore.create(RegistryStateMachine.TABLES)) {
             for (Path file : logFiles(scratch)) {
                 apply(file, store);
             }
-            QueryResult.Answered answer =
-                    (QueryResult.Answered) Queries.execute(store, GetStateHashRequest.getDefaultInstance());
-            GetStateHashResponse hash = (GetStateHashResponse) answer.response();
-            assertThat(hash.getChainHash())
-                    .as("hash of the journal: a change of then is not applied as it was then")
-                    .isEqualTo(release.ofNode("chainHash").getStringValue());
-            assertThat(hash.getContentHash())
-                    .as("hash of the records: one of then is not stored as it was then")
-                    .isEqualTo(release.ofNode("contentHash").getStringValue());
+            assertHasRecordedHashes(release, store);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void storeOfThen_hasTheHashesOfThen(Release release, @TempDir Path scratch) throws Exception {
+        release.unpack(Release.QUORUM, scratch);
+        try (OrderedStore store = ReleasedQuorum.openStore(scratch, "node-1")) {
+            assertHasRecordedHashes(release, store);
+        }
+    }
+
+    private static void assertHasRecordedHashes(Release release, OrderedStore store) throws IOException {
+        QueryResult.Answered answer =
+                (QueryResult.Answered) Queries.execute(store, GetStateHashRequest.getDefaultInstance());
+        GetStateHashResponse hash = (GetStateHashResponse) answer.response();
+        assertThat(hash.getChainHash())
+                .as("hash of the journal: a change of then is not applied as it was then")
+                .isEqualTo(release.ofNode("chainHash").getStringValue());
+        assertThat(hash.getContentHash())
+                .as("hash of the records: one of then is not stored as it was then")
+                .isEqualTo(release.ofNode("contentHash").getStringValue());
     }
 
     /** Oldest first: closed files are log_FIRST-LAST, the newest is log_inprogress_FIRST. */

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
+import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.raft.AppliedRow;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.Table;
+import io.meshkit.storage.rocksdb.RocksDbStore;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
@@ -26,7 +31,7 @@ import java.util.stream.Stream;
 
 /**
  * The quorum that a release has left, in a scratch copy. Its ports are fixed by its Raft configuration, so no other
- * test may use them: four each, from 26440 for the first release, and 100 higher for each later one.
+ * test may use them: 26440 to 26539 for the first release, and 100 higher for each later one.
  */
 final class ReleasedQuorum implements AutoCloseable {
     /**
@@ -52,8 +57,8 @@ final class ReleasedQuorum implements AutoCloseable {
         this.cli = new Cli(scratch.resolve("state"));
     }
 
-    static ReleasedQuorum unpack(Release release, Path scratch) throws Exception {
-        release.unpack(scratch);
+    static ReleasedQuorum unpack(Release release, String archive, Path scratch) throws Exception {
+        release.unpack(archive, scratch);
         ReleasedQuorum quorum = new ReleasedQuorum(scratch);
         for (Endpoint node : quorum.context().endpoints()) {
             Files.writeString(
@@ -65,6 +70,16 @@ final class ReleasedQuorum implements AutoCloseable {
             quorum.renewCertificates();
         }
         return quorum;
+    }
+
+    /** Opens a node's store in an unpacked archive. That changes its files, so use a copy. */
+    static OrderedStore openStore(Path unpacked, String node) throws IOException {
+        Path stores = unpacked.resolve("quorum").resolve(node).resolve("data/db");
+        List<Table> tables = Stream.concat(RegistryStateMachine.TABLES.stream(), Stream.of(AppliedRow.TABLE))
+                .toList();
+        try (Stream<Path> files = Files.list(stores)) {
+            return RocksDbStore.open(files.filter(Files::isDirectory).findAny().orElseThrow(), tables);
+        }
     }
 
     /** Runs a command about this quorum, which must succeed, and returns what it says. */
