@@ -24,7 +24,7 @@ done
 is_past() { [ "$SECONDS" -gt "$1" ]; }
 await 'the token would have expired' is_past "$first_expiry"
 # A sample that only repeats its last answer cannot know a new peer.
-"$launcher" mesh peers register late --role greeter --endpoint "http=127.0.0.1:$((base + 33))" >/dev/null
+"$launcher" mesh peers create late --role greeter --endpoint "http=127.0.0.1:$((base + 33))" >/dev/null
 await 'the samples discover a peer after the rotation' both_see 3
 
 db='{"peer": {"id": "db", "role": "db", "endpoints": [{"transport": "http", "address": "127.0.0.1:1"}]}, "leaseTtl": "60s"}'

@@ -38,6 +38,7 @@ final class CommandGuess {
             Map.entry("put", List.of("set", "write", "update", "upsert")),
             Map.entry("create", List.of("add", "new", "register", "issue", "grant")),
             Map.entry("delete", List.of("rm", "del", "remove", "deregister", "revoke")),
+            Map.entry("remove", List.of("delete", "rm", "del")),
             Map.entry("save", List.of("create", "take")),
             Map.entry("end", List.of("revoke", "delete", "rm", "remove")),
             Map.entry("resolve", List.of("lookup", "discover")),
@@ -59,12 +60,6 @@ final class CommandGuess {
             Map.entry("logs", List.of("monitor")),
             Map.entry("transact", List.of("txn")),
             Map.entry("console", List.of("ui", "dashboard", "web")));
-
-    /** Released names of commands, which people may still mistype. */
-    private static final Map<String, List<String>> FORMER_NAMES = Map.of(
-            "create", List.of("register", "issue", "grant"),
-            "put", List.of("upsert"),
-            "delete", List.of("deregister", "remove", "revoke"));
 
     /** Command group names that users tend to omit, or to put before a command that is not in that group. */
     private static final Set<String> GROUPS = Set.of("mesh", "quorum", "server", "catalog", "operator", "raft");
@@ -225,9 +220,8 @@ final class CommandGuess {
         // Only words of four or more letters count as typos, because a shorter word is within a few edits of too many
         // names.
         boolean isMistyped = word.length() > 3
-                && Stream.concat(Stream.of(name), FORMER_NAMES.getOrDefault(name, List.of()).stream())
-                        .anyMatch(each -> word.charAt(0) == each.charAt(0)
-                                && NameSuggester.closest(word, List.of(each)).isPresent());
+                && word.charAt(0) == name.charAt(0)
+                && NameSuggester.closest(word, List.of(name)).isPresent();
         return isMistyped ? MISTYPED_COST : Integer.MAX_VALUE;
     }
 

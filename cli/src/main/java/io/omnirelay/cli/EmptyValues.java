@@ -125,6 +125,6 @@ final class EmptyValues {
     }
 
     static String name(ArgSpec argument) {
-        return argument instanceof OptionSpec option ? OptionNames.currentName(option) : argument.paramLabel();
+        return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
     }
 }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.ColorScheme;
@@ -23,8 +22,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Lays out a command's help: its examples, its own options, its subcommands, and then the common options. It shows one
- * name for each command and option, although their former names still work.
+ * Lays out a command's help: its examples, its own options, its subcommands, and then the common options. It lists a
+ * command without its aliases.
  */
 public final class HelpText {
     private static final String COMMON_SECTION_KEY = "commonOptions";
@@ -84,22 +83,8 @@ public final class HelpText {
     }
 
     private static String renderOptions(Help help, Predicate<OptionSpec> filter) {
-        return help.optionListExcludingGroups(help.commandSpec().options().stream()
-                .filter(filter)
-                .map(HelpText::withoutFormerNames)
-                .toList());
-    }
-
-    static OptionSpec withoutFormerNames(OptionSpec option) {
-        String[] names = Stream.of(option.names())
-                .filter(name -> !name.startsWith("--") || name.equals(OptionNames.currentName(option)))
-                .toArray(String[]::new);
-        return names.length == option.names().length
-                ? option
-                : OptionSpec.builder(option)
-                        .names(names)
-                        .description(option.description())
-                        .build();
+        return help.optionListExcludingGroups(
+                help.commandSpec().options().stream().filter(filter).toList());
     }
 
     private static String renderSynopsis(Help help) {

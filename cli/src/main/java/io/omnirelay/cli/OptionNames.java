@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Rewrites a server's error so that it names the command-line option instead of the request field. There is no mapping
@@ -31,7 +30,9 @@ final class OptionNames {
             "san",
             "alt",
             "ttl",
-            "period");
+            "period",
+            "rpc",
+            "verb");
 
     /** Words that an option name may have although the field lacks them. */
     private static final List<String> IGNORED_WORDS = List.of("call", "sim", "require", "expected");
@@ -84,7 +85,7 @@ final class OptionNames {
         for (var option : command.options()) {
             if (!CommonOptions.isCommon(option)) {
                 best = best.betterOf(
-                        match(currentName(option), option.longestName().substring(2), words, lastSegmentStart));
+                        match(option.longestName(), option.longestName().substring(2), words, lastSegmentStart));
             }
         }
         for (var argument : command.positionalParameters()) {
@@ -93,14 +94,6 @@ final class OptionNames {
             }
         }
         return best.words == 0 ? Optional.empty() : Optional.of(best.name);
-    }
-
-    /** Returns the first long name. Any later ones are former names. */
-    static String currentName(OptionSpec option) {
-        return Arrays.stream(option.names())
-                .filter(name -> name.startsWith("--"))
-                .findFirst()
-                .orElse(option.longestName());
     }
 
     /**

@@ -29,7 +29,7 @@ final class Synopsis {
         }
         command.options().stream()
                 .filter(OptionSpec::required)
-                .forEach(option -> words.add(OptionNames.currentName(option) + "=" + option.paramLabel()));
+                .forEach(option -> words.add(option.longestName() + "=" + option.paramLabel()));
         words.add(end);
         return String.join(" ", words);
     }

@@ -78,9 +78,9 @@ class AccessIT {
                         .isEqualTo("rw-------");
             }
         }
-        assertThat(as("edge", "mesh", "peers", "register", "p", "--cluster", "eu"))
+        assertThat(as("edge", "mesh", "peers", "create", "p", "--cluster", "eu"))
                 .isZero();
-        assertThat(as("edge", "mesh", "peers", "register", "q")).isEqualTo(3);
+        assertThat(as("edge", "mesh", "peers", "create", "q")).isEqualTo(3);
         assertThat(as("edge", "mesh", "access", "bindings", "list", "--principal", "edge-team"))
                 .isZero();
         assertThat(as("edge", "mesh", "access", "bindings", "get", "nobody")).isEqualTo(3);
@@ -122,7 +122,7 @@ class AccessIT {
                 .sorted((one, other) -> Boolean.compare(one.contains("spiffe://"), other.contains("spiffe://")))
                 .toList()) {
             if (line.startsWith("b-")) {
-                cli.ok("mesh", "access", "bindings", "revoke", line.split(" ")[0], "--yes", "--force");
+                cli.ok("mesh", "access", "bindings", "delete", line.split(" ")[0], "--yes", "--force");
             }
         }
         assertThat(cli.run("mesh", "peers", "list").exitCode()).isEqualTo(3);
@@ -140,7 +140,7 @@ class AccessIT {
                         + "tokenFile: " + token + "\n");
         assertThat(cli.ok("mesh", "access", "can-i", "GrantAccess", "--context", context.toString()))
                 .startsWith("yes: ann");
-        assertThat(cli.ok("mesh", "audit", "list", "--verb", "SeedAccess", "--context", context.toString()))
+        assertThat(cli.ok("mesh", "audit", "list", "--rpc", "SeedAccess", "--context", context.toString()))
                 .contains("SeedAccess");
     }
 }

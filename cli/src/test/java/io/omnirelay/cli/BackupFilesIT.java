@@ -62,7 +62,7 @@ class BackupFilesIT {
             Cli cli = new Cli(directory)
                     .with("OMNIRELAY_CONTEXT", registry.clientYaml().toString());
             cli.ok("mesh", "backup", "save", backups + "/");
-            cli.ok("mesh", "peers", "register", "a");
+            cli.ok("mesh", "peers", "create", "a");
             cli.ok("mesh", "backup", "save", backups.toString());
             cli.ok("mesh", "backup", "save", fresh.toString());
             cli.ok("mesh", "backup", "save", shared.toString());

@@ -78,7 +78,7 @@ class CertificateIT {
                 "mesh",
                 "access",
                 "bindings",
-                "grant",
+                "create",
                 "--group",
                 "spiffe://" + first.context().clusterId() + "/workload/*",
                 "--role",

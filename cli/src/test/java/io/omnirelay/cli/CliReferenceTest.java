@@ -135,7 +135,7 @@ class CliReferenceTest {
 
     private static String label(ArgSpec argument) {
         if (argument instanceof OptionSpec option) {
-            String names = String.join(", ", HelpText.withoutFormerNames(option).names());
+            String names = String.join(", ", option.names());
             return (names.equals("--output") ? "-o, " : "")
                     + names
                     + (option.arity().max() == 0 ? "" : "=" + option.paramLabel());

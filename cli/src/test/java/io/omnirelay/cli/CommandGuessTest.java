@@ -45,6 +45,16 @@ class CommandGuessTest {
         "members, quorum members list",
         "member list, quorum members list",
         "snapshot save a, mesh backup save a",
+        "mesh snapshot save a, mesh backup save a",
+        "mesh peers register a, mesh peers create a",
+        "mesh peers deregister a, mesh peers delete a",
+        "mesh shards upsert n s --strategy ring, mesh shards put n s --strategy ring",
+        "mesh access bindings revoke b, mesh access bindings delete b",
+        "mesh access tokens issue ci, mesh access tokens create ci",
+        "mesh approvals show 7, mesh approvals get 7",
+        "mesh replication delete eu, mesh replication remove eu",
+        "quorum members delete node-2, quorum members remove node-2",
+        "context add prod client.yaml, context create prod client.yaml",
         "quorum backup save a, mesh backup save a",
         "token create a, mesh access tokens create a",
         "mesh access revoke alice, mesh access end alice",
@@ -60,6 +70,16 @@ class CommandGuessTest {
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err().replace(", or ", "? ")).contains("Did you mean omnirelay " + meant + "? ");
+    }
+
+    /** The program has {@code --verbose} and {@code --version}, which must not take the place of these options. */
+    @ParameterizedTest
+    @CsvSource({"mesh audit list --verb DrainPeer, --verb", "mesh config rollback app --version 1, --version"})
+    void optionThatResemblesACommonOne_isAUsageError(String typed, String option) {
+        Cli.Result result = new Cli(directory).run(typed.split(" "));
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).containsIgnoringCase("unknown option").contains("'" + option + "'");
     }
 
     @Test

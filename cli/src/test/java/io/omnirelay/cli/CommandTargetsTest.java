@@ -78,7 +78,7 @@ class CommandTargetsTest extends GrantedCredentials {
             new Bulk(
                     "mesh access tokens revoke-batch many",
                     "1 token of the batch many",
-                    "mesh access tokens issue ci --batch many",
+                    "mesh access tokens create ci --batch many",
                     "mesh access tokens list --batch many"),
             new Bulk("mesh bootstrap revoke-token --batch many", "1 join token of the batch many", "", ""),
             new Bulk("mesh bootstrap revoke-certificate --spiffe-id workload/web/many", "1 certificate of", "", ""),
@@ -96,16 +96,16 @@ class CommandTargetsTest extends GrantedCredentials {
                 .filter(sample -> EmptyValues.changesSomething(sample.spec()))
                 .toList();
         Stream.of(
-                        "mesh peers register p-1 --zone many",
-                        "mesh peers register p-2 --zone many",
-                        "mesh peers register p-3 --zone other",
-                        "mesh peers register d-1 --role many",
+                        "mesh peers create p-1 --zone many",
+                        "mesh peers create p-2 --zone many",
+                        "mesh peers create p-3 --zone other",
+                        "mesh peers create d-1 --role many",
                         "mesh peers drain d-1 --yes",
-                        "mesh peers register q-1 --role many",
+                        "mesh peers create q-1 --role many",
                         "mesh peers quarantine q-1 --yes",
                         "mesh shards create many --count 3",
                         "mesh access grant many --as reader --context-out STATE/many",
-                        "mesh access tokens issue ci --batch many")
+                        "mesh access tokens create ci --batch many")
                 .forEach(this::ok);
 
         int port = ClientContext.load(state.resolve("quorum"))
@@ -224,7 +224,7 @@ class CommandTargetsTest extends GrantedCredentials {
     @Test
     void grant_toAFormerOperator_showsTheEarlierRights_andCanReplaceThem() {
         grant("colleague", "--as operator");
-        String[] write = words("mesh peers register by-colleague");
+        String[] write = words("mesh peers create by-colleague");
 
         Cli.Result added = grant("colleague", "--as reader");
         assertThat(added.out()).contains("mesh.operate", "mesh.read");

@@ -14,24 +14,24 @@ class CommandTreeTest {
     @Command(name = "root")
     static class Root {}
 
-    @Command(name = "new-name", aliases = "old-name")
-    static class Renamed {
+    @Command(name = "get", aliases = "show")
+    static class WithAlias {
         @Option(names = "--count")
         int count;
     }
 
-    /** A renamed command keeps its old name as an alias: both run it, whole. */
+    /** An alias must load the options too, although other commands are added with their names only. */
     @ParameterizedTest
-    @ValueSource(strings = {"new-name", "old-name"})
+    @ValueSource(strings = {"get", "show"})
     void addBelow_anyNameOfACommand_addsItInFull(String typed) {
         String[] arguments = {typed, "--count", "7"};
         CommandLine root = new CommandLine(new Root());
         CommandTree.forArguments(
-                        CommandLine.defaultFactory(), Map.of(Root.class, List.of(Renamed.class)), List.of(arguments))
+                        CommandLine.defaultFactory(), Map.of(Root.class, List.of(WithAlias.class)), List.of(arguments))
                 .addBelow(root, Root.class);
 
-        Renamed run =
-                (Renamed) root.parseArgs(arguments).subcommand().commandSpec().userObject();
+        WithAlias run =
+                (WithAlias) root.parseArgs(arguments).subcommand().commandSpec().userObject();
         assertThat(run.count).isEqualTo(7);
     }
 }

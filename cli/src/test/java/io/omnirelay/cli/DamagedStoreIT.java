@@ -59,8 +59,8 @@ class DamagedStoreIT {
         damageRecords("node-1");
         // The command asks a random member.
         for (int i = 0; !hasSetDataAside("node-1"); i++) {
-            typed(0, "mesh snapshot save @backup-" + i);
-            typed(0, "mesh snapshot verify @backup-" + i);
+            typed(0, "mesh backup save @backup-" + i);
+            typed(0, "mesh backup verify @backup-" + i);
         }
         awaitRepair("node-1");
 

@@ -44,10 +44,10 @@ class DoctorIT {
     }
 
     private void checkOpenService() {
-        mesh("peers register pay-1 --role payments --label app=pay --endpoint http=10.0.0.7:80");
+        mesh("peers create pay-1 --role payments --label app=pay --endpoint http=10.0.0.7:80");
         assertThat(mesh("services put pay --selector app=pay --port 81").err()).contains("any role can join");
         assertThat(run("doctor", "--json").out()).contains("mesh services restrict pay --role payments");
-        String grant = "access bindings grant --principal shop --role mesh.operate --peer-role shop";
+        String grant = "access bindings create --principal shop --role mesh.operate --peer-role shop";
         assertThat(mesh(grant).exitCode()).isNotZero();
 
         assertThat(mesh("services restrict pay --role payments").exitCode()).isZero();

@@ -106,7 +106,7 @@ class EmptyValuesTest extends CommandFixture {
             mesh peers drain --yes -l                                      | 'zone=a,' | has an empty condition
             mesh peers drain --yes -l                                      | tier!=    | no value after !=
             mesh shards rebalance cancel --yes                             | ''        | PLAN is empty
-            mesh access bindings grant --principal p --role r --namespace | ,         | --namespace is empty
+            mesh access bindings create --principal p --role r --namespace | ,         | --namespace is empty
             mesh peers cordon a --context                                  | ''        | --context is empty
             """)
     void emptyValue_isRefusedBeforeAnyCall(String command, String value, String message) {
@@ -122,7 +122,7 @@ class EmptyValuesTest extends CommandFixture {
 
     @Test
     void emptyValue_thatWidensNoChange_isAccepted() {
-        cli.ok("mesh", "peers", "register", "a", "--zone", "", "--label", "k=", "--reason", "");
+        cli.ok("mesh", "peers", "create", "a", "--zone", "", "--label", "k=", "--reason", "");
 
         assertThat(cli.ok("mesh", "peers", "list", "-l", "", "-o", "name")).isEqualTo("a\n");
         assertThat(cli.ok("mesh", "peers", "drain", "-l", "k=", "--dry-run")).contains("would drain a");

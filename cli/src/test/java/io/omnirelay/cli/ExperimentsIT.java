@@ -226,7 +226,7 @@ class ExperimentsIT {
         Files.writeString(config, enabled.replace("enabled: true", "enabled: false"));
         ok("server reload");
         await("chaos.enabled is off on " + follower, dryRun);
-        await("chaos.enabled", "mesh audit list --verb NoteReload --json");
+        await("chaos.enabled", "mesh audit list --rpc NoteReload --json");
         Files.writeString(config, enabled);
         ok("server reload");
     }

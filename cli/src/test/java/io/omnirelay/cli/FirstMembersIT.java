@@ -139,7 +139,7 @@ class FirstMembersIT {
         cli.ok("quorum", "down");
         cli.ok("quorum", "up", "--wait", "180");
 
-        cli.ok("mesh", "peers", "register", "after", "--role", "gateway");
+        cli.ok("mesh", "peers", "create", "after", "--role", "gateway");
         String status = cli.ok("quorum", "status");
         assertThat(status.lines().filter(line -> line.contains(" ready "))).hasSize(3);
         assertThat(status).doesNotContain("certificate");
@@ -149,7 +149,7 @@ class FirstMembersIT {
             replace(node, Instant.now().minusSeconds(10));
         }
         cli.ok("quorum", "up", "--wait", "180");
-        cli.ok("mesh", "peers", "register", "years-later", "--role", "gateway");
+        cli.ok("mesh", "peers", "create", "years-later", "--role", "gateway");
     }
 
     private void call(AtomicBoolean enough, AtomicInteger calls, List<String> failures) {

@@ -18,7 +18,7 @@ class HabitsTest extends CommandFixture {
     void contexts_areNamedSelectedAndRemoved() throws Exception {
         Cli plain = new Cli(directory.resolve("state"));
         String clientYaml = registry.server().context().toString();
-        plain.ok("context", "add", "prod", clientYaml);
+        plain.ok("context", "create", "prod", clientYaml);
         assertThat(plain.run("mesh", "peers", "list").err()).contains("no quorum is configured");
 
         plain.ok("--context", "prod", "mesh", "peers", "list");
@@ -26,7 +26,8 @@ class HabitsTest extends CommandFixture {
         plain.ok("mesh", "peers", "list");
         assertThat(plain.ok("context", "list", "--no-headers")).startsWith("*").contains("prod", clientYaml);
         assertThat(plain.run("context", "use", "staging").exitCode()).isEqualTo(4);
-        assertThat(plain.run("context", "add", "bad", file("bad.yaml", "a: 1")).exitCode())
+        assertThat(plain.run("context", "create", "bad", file("bad.yaml", "a: 1"))
+                        .exitCode())
                 .isEqualTo(2);
         assertThat(plain.run("quorum", "down").err())
                 .as("a remote quorum is never stopped or created here")
@@ -50,8 +51,8 @@ class HabitsTest extends CommandFixture {
 
     @Test
     void globalOptions_mayComeFirst() {
-        cli.ok("mesh", "peers", "register", "a", "--label", "app.example/name=x");
-        cli.ok("mesh", "peers", "register", "b", "--role", "web");
+        cli.ok("mesh", "peers", "create", "a", "--label", "app.example/name=x");
+        cli.ok("mesh", "peers", "create", "b", "--role", "web");
 
         assertThat(cli.ok("-o", "name", "--timeout=9s", "mesh", "peers", "list"))
                 .isEqualTo("a\nb\n");
@@ -72,8 +73,8 @@ class HabitsTest extends CommandFixture {
                     [{.nothing.at[3].all}]                         | []
                     """)
     void jsonPath_selectsAsInKubectl(String template, String expected) {
-        cli.ok("mesh", "peers", "register", "a", "--label", "app.example/name=x");
-        cli.ok("mesh", "peers", "register", "b", "--role", "w}\"b");
+        cli.ok("mesh", "peers", "create", "a", "--label", "app.example/name=x");
+        cli.ok("mesh", "peers", "create", "b", "--role", "w}\"b");
 
         assertThat(cli.ok("mesh", "peers", "list", "-o", "jsonpath=" + template))
                 .isEqualTo(expected);
@@ -82,7 +83,7 @@ class HabitsTest extends CommandFixture {
     @ParameterizedTest
     @ValueSource(strings = {"{.a", "{range .a[*]}", "{end}", "{.a[}", "{name}"})
     void jsonPath_malformed_isRefusedBeforeAnyChange(String template) {
-        assertThat(cli.run("mesh", "peers", "register", "a", "-o", "jsonpath=" + template)
+        assertThat(cli.run("mesh", "peers", "create", "a", "-o", "jsonpath=" + template)
                         .exitCode())
                 .isEqualTo(2);
         assertThat(registry.server().calls()).isEmpty();

@@ -89,8 +89,8 @@ class JoinIT {
                 .isEqualTo(3);
         String id = cli.ok("mesh", "whoami", "--context", context, "--json")
                 .replaceAll("(?s).*(spiffe://[^\"]+gw-1).*", "$1");
-        cli.ok("mesh", "access", "bindings", "grant", "--principal", id, "--role", "mesh.operate");
-        cli.ok("mesh", "peers", "register", "gw-1", "--role", "gateway", "--context", context);
+        cli.ok("mesh", "access", "bindings", "create", "--principal", id, "--role", "mesh.operate");
+        cli.ok("mesh", "peers", "create", "gw-1", "--role", "gateway", "--context", context);
         assertThat(cli.ok("mesh", "audit", "list", "--json")).contains(id).doesNotContain("mkj_");
 
         for (int node = 1; node <= 3; node++) {

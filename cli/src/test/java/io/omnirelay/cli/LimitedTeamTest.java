@@ -25,15 +25,15 @@ class LimitedTeamTest extends GrantedCredentials {
         Path document = Files.writeString(state.resolve("document.yaml"), "retries: 3\n");
         for (String name : new String[] {"payments", "search"}) {
             admin.ok("mesh", "config", "put", name + "-api", "-f", document.toString());
-            admin.ok("mesh", "peers", "register", name + "-1", "--role", name, "--label", "tier=web");
-            admin.ok("mesh", "peers", "register", name + "-2", "--role", name, "--label", "tier=web");
-            admin.ok("mesh", "peers", "register", name + "-db", "--role", name);
-            admin.ok("mesh", "shards", "upsert", name, "s1", "--owner", name + "-db");
+            admin.ok("mesh", "peers", "create", name + "-1", "--role", name, "--label", "tier=web");
+            admin.ok("mesh", "peers", "create", name + "-2", "--role", name, "--label", "tier=web");
+            admin.ok("mesh", "peers", "create", name + "-db", "--role", name);
+            admin.ok("mesh", "shards", "put", name, "s1", "--owner", name + "-db");
         }
         assertThat(grant("pay", "--as operator --config payments* --namespace payments")
                         .exitCode())
                 .isZero();
-        admin.ok("mesh access bindings grant --principal pay --role mesh.operate --peer-role payments".split(" "));
+        admin.ok("mesh access bindings create --principal pay --role mesh.operate --peer-role payments".split(" "));
         team = as("pay");
     }
 

@@ -141,7 +141,7 @@ class MemberJoinIT {
                                 .exitCode()
                         == 0);
         assertThat(cli.ok("quorum", "members", "list")).contains("node-4").contains("ready");
-        cli.ok("mesh", "peers", "register", "p-1", "--role", "gateway", "--context", context.toString());
+        cli.ok("mesh", "peers", "create", "p-1", "--role", "gateway", "--context", context.toString());
         Await.every(100).alias("all four have the same state").until(() -> sameState(context, 4));
         assertThat(raftPort("node-1")).isEqualTo("accepted");
 
@@ -151,7 +151,7 @@ class MemberJoinIT {
         String former = leaderBesideNode4(context);
         kill(former);
         Await.every(100).alias("another leads").until(() -> !leader().isEmpty() && !leader().equals(former));
-        cli.ok("mesh", "peers", "register", "p-2", "--role", "gateway", "--context", context.toString());
+        cli.ok("mesh", "peers", "create", "p-2", "--role", "gateway", "--context", context.toString());
         Path living = context(Stream.of("node-1", "node-2", "node-3", "node-4")
                 .filter(node -> !node.equals(former))
                 .toArray(String[]::new));
@@ -177,7 +177,7 @@ class MemberJoinIT {
 
         cli.ok("mesh", "bootstrap", "revoke-certificate", "--spiffe-id", "node/node-4", "--yes", "--reason", "stolen");
 
-        cli.ok("mesh", "peers", "register", "p-3", "--role", "gateway");
+        cli.ok("mesh", "peers", "create", "p-3", "--role", "gateway");
         Await.every(100)
                 .alias("the leader hears nothing of it")
                 .until(() -> row("node-4").contains(" silent "));
@@ -206,7 +206,7 @@ class MemberJoinIT {
                 cli.run("mesh", "bootstrap", "issue-token", "--member", "node-4", "--host", "h"),
                 ErrorCode.ALREADY_EXISTS.exitCode(),
                 "was removed");
-        cli.ok("mesh", "peers", "register", "p-4", "--role", "gateway");
+        cli.ok("mesh", "peers", "create", "p-4", "--role", "gateway");
         refused(local("node-4", "p-4", context), ErrorCode.NOT_FOUND.exitCode(), "p-4");
     }
 

@@ -63,7 +63,7 @@ class NativeComparison extends CommandFixture {
             """)
     void shellCommand_hasTheSameResult(String script, String expected) throws IOException {
         ok("put", "a", "--format", "text", "--file", file("old", "Bern\n"));
-        cli.ok("mesh", "peers", "register", "a", "--role", "web", "--label", "city=東京");
+        cli.ok("mesh", "peers", "create", "a", "--role", "web", "--label", "city=東京");
         file("東京.txt", "Zürich\n");
         for (String charset : new String[] {"UTF-16", "UTF-32", "windows-1252"}) {
             Files.writeString(directory.resolve(charset), "Zürich\n", Charset.forName(charset));

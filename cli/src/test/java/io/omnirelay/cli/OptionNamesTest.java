@@ -68,12 +68,12 @@ class OptionNamesTest {
                         || sample.arguments().stream().anyMatch(List.of(option.names())::contains);
                 // What many commands have in common is tried with one of each group.
                 if (apart || !seen.add(sample.path().replaceFirst(" [^ ]+$", "") + option.longestName())) {
-                    untried.add(OptionNames.currentName(option));
+                    untried.add(option.longestName());
                     continue;
                 }
                 changed(sample, usual, option)
                         .forEach(field -> setBy.computeIfAbsent(field, any -> new TreeSet<>())
-                                .add(OptionNames.currentName(option)));
+                                .add(option.longestName()));
             }
             found += setBy.size();
             setBy.forEach((field, options) -> {

@@ -253,7 +253,7 @@ class QuorumIT {
     private void assertTwoServe(String peer) {
         assertThat(cli.ok("quorum", "status").lines().filter(line -> line.matches("node-[12] +ready .*")))
                 .hasSize(2);
-        cli.ok("mesh", "peers", "register", peer, "--role", "gateway");
+        cli.ok("mesh", "peers", "create", peer, "--role", "gateway");
     }
 
     private static void delete(Path directory) throws IOException {

@@ -56,7 +56,7 @@ class RecordNamesTest extends GrantedCredentials {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             quorum  | "mesh peers get "                               | db-1 web-1 web-2
-            quorum  | mesh peers deregister --reason 'a b' 'we        | web-1 web-2
+            quorum  | mesh peers delete --reason 'a b' 'we        | web-1 web-2
             quorum  | "mesh peers get web-1 "                         | ""
             quorum  | "mesh peers create "                            | ""
             quorum  | "mesh peers cordon --reason "                   | ""

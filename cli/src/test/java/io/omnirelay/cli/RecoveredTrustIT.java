@@ -142,7 +142,7 @@ class RecoveredTrustIT {
     }
 
     private void save() {
-        cli.ok("mesh", "snapshot", "save", path("backups") + "/");
+        cli.ok("mesh", "backup", "save", path("backups") + "/");
     }
 
     private void renew() {

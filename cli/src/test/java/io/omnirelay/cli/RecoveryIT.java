@@ -134,11 +134,11 @@ class RecoveryIT {
     void applications_continueUnchanged_afterTwoDisksAndThenAllAreLost() throws Exception {
         start();
         Path backups = Files.createDirectory(directory.resolve("backups"));
-        cli.ok("mesh", "snapshot", "save", backups.toString());
+        cli.ok("mesh", "backup", "save", backups.toString());
         assertThat(cli.run("quorum", "recover", "--from", backups.toString(), "--yes")
                         .err())
                 .contains("has not lost its majority");
-        cli.ok("mesh", "peers", "register", "last-write");
+        cli.ok("mesh", "peers", "create", "last-write");
         cli.ok("mesh", "peers", "get", "last-write", "--node", "node-3");
 
         kill("node-1", "node-2");
@@ -153,7 +153,7 @@ class RecoveryIT {
         assertRefused(formerMember);
         assertEmptyMemberCatchesUp();
 
-        cli.ok("mesh", "snapshot", "save", backups.toString());
+        cli.ok("mesh", "backup", "save", backups.toString());
         kill("node-1", "node-2", "node-3");
         for (String node : List.of("node-1", "node-2", "node-3")) {
             DurableFiles.deleteTree(quorum.resolve(node));
@@ -183,10 +183,10 @@ class RecoveryIT {
             }
         }
         for (String principal : List.of("by-token", "spiffe://" + admin.clusterId() + "/workload/orders/w")) {
-            cli.ok("mesh", "access", "bindings", "grant", "--principal", principal, "--role", "mesh.operate");
+            cli.ok("mesh", "access", "bindings", "create", "--principal", principal, "--role", "mesh.operate");
         }
         Path token = Files.writeString(
-                directory.resolve("token"), cli.ok("mesh", "access", "tokens", "issue", "by-token", "--secret-only"));
+                directory.resolve("token"), cli.ok("mesh", "access", "tokens", "create", "by-token", "--secret-only"));
         Path joinToken = Files.writeString(
                 directory.resolve("join"),
                 cli.ok("mesh", "bootstrap", "issue-token", "--role", "orders", "--secret-only"));

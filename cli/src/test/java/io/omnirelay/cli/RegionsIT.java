@@ -71,10 +71,10 @@ class RegionsIT {
     }
 
     private void restoreThePrimary() throws Exception {
-        typed(0, "mesh snapshot save @primary.backup" + AT_US);
+        typed(0, "mesh backup save @primary.backup" + AT_US);
         write("mistake", "");
         until("mesh config get" + AT_EU, "mistake");
-        String restore = "mesh snapshot restore @primary.backup --replace --former @former.backup" + WHY;
+        String restore = "mesh backup restore @primary.backup --replace --former @former.backup" + WHY;
         assertThat(typed(6, restore + AT_EU)).contains("the primary is us");
 
         typed(0, restore + AT_US);
@@ -116,7 +116,7 @@ class RegionsIT {
 
     private void shareCredentials() throws Exception {
         String preflight = "mesh clusters promote us --dry-run" + WHY;
-        typed(0, "mesh access tokens issue billing");
+        typed(0, "mesh access tokens create billing");
         assertThat(typed(0, preflight)).containsPattern("credentials +WARN").contains("billing");
 
         typed(0, "mesh replication share-credentials");
@@ -126,7 +126,7 @@ class RegionsIT {
     }
 
     private void failOverAsPlanned() throws Exception {
-        typed(0, "mesh policies put four-eyes --verb PromoteCluster --require-approvals 1");
+        typed(0, "mesh policies put four-eyes --rpc PromoteCluster --require-approvals 1");
         assertThat(typed(6, "mesh clusters promote us --dry-run" + WHY)).containsPattern("approval +FAILED");
         String promote = "mesh clusters promote us --pause-max 1m --yes" + WHY;
         String approval =
@@ -145,7 +145,7 @@ class RegionsIT {
         assertThat(planned.lines()).noneMatch(line -> line.length() > 80);
         assertThat(typed(0, promote)).contains("Nothing to do");
         write("second", AT_EU);
-        typed(0, "mesh policies put four-eyes --verb DrainPeer --require-reason");
+        typed(0, "mesh policies put four-eyes --rpc DrainPeer --require-reason");
         write("third", "");
         until("mesh config get" + AT_EU, "third");
     }
@@ -189,11 +189,11 @@ class RegionsIT {
 
     private void part() {
         typed(0, "mesh audit verify" + AT_EU);
-        typed(0, "mesh snapshot save @mesh.backup" + AT_EU);
+        typed(0, "mesh backup save @mesh.backup" + AT_EU);
         assertThat(typed(0, "mesh export")).contains("id: admin.eu").doesNotContain("id: local.", "id: region.");
         typed(0, "mesh replication remove eu --yes");
         typed(0, "mesh replication leave --yes" + AT_EU);
-        typed(0, "mesh snapshot restore @mesh.backup --replace --former @former.backup" + WHY + AT_EU);
+        typed(0, "mesh backup restore @mesh.backup --replace --former @former.backup" + WHY + AT_EU);
         typed(0, "mesh replication start other" + AT_EU);
         assertThat(typed(6, "mesh replication add us --from-context @regions/us" + AT_EU))
                 .contains("only one replication group");

@@ -95,9 +95,9 @@ class SnapshotIT {
     void everyRevision_comesBack_fromAFullBackupAndTheNext() throws Exception {
         Path backups = backups();
         for (String peer : List.of("a", "b", "c", "d", "e", "f")) {
-            done(first, "mesh", "peers", "register", peer);
+            done(first, "mesh", "peers", "create", peer);
             if (peer.equals("b") || peer.equals("d") || peer.equals("e")) {
-                done(first, "mesh", "snapshot", "save", backups.toString());
+                done(first, "mesh", "backup", "save", backups.toString());
             }
         }
         assertThat(files(backups)).hasSize(3);
@@ -105,7 +105,7 @@ class SnapshotIT {
         assertThat(files(backups).getLast()).endsWith("-more.backup");
         long newest = Long.parseLong(files(backups).getLast().substring(5, 21));
 
-        String all = done(second, "mesh", "snapshot", "restore", backups.toString());
+        String all = done(second, "mesh", "backup", "restore", backups.toString());
         assertThat(all).contains("restored 5 records as of revision " + newest);
         assertThat(peers(second)).containsExactly("a", "b", "c", "d", "e");
 
@@ -113,7 +113,7 @@ class SnapshotIT {
             done(
                     second,
                     "mesh",
-                    "snapshot",
+                    "backup",
                     "restore",
                     backups.toString(),
                     "--replace",
@@ -124,8 +124,7 @@ class SnapshotIT {
             assertThat(peers(second))
                     .containsExactlyElementsOf(List.of("a", "b", "c", "d", "e").subList(0, 5 - back));
         }
-        Cli.Result tooEarly =
-                run(second, "mesh", "snapshot", "restore", backups.toString(), "--revision", "99999999999");
+        Cli.Result tooEarly = run(second, "mesh", "backup", "restore", backups.toString(), "--revision", "99999999999");
         assertThat(tooEarly.exitCode()).isEqualTo(2);
         assertThat(tooEarly.err()).contains("do not hold revision").contains(" to " + newest);
     }
@@ -134,21 +133,21 @@ class SnapshotIT {
     @Test
     void informer_showsWhatTheRestoredRegistryHas() throws Exception {
         Path backup = directory.resolve("all.backup");
-        done(first, "mesh", "peers", "register", "a");
-        done(first, "mesh", "peers", "register", "b");
-        done(first, "mesh", "snapshot", "save", backup.toString());
+        done(first, "mesh", "peers", "create", "a");
+        done(first, "mesh", "peers", "create", "b");
+        done(first, "mesh", "backup", "save", backup.toString());
         try (MeshKitClient client = first.newClient();
                 Informer<Peer> informer = Informer.peers(client, WatchPeersRequest.getDefaultInstance())
                         .start()) {
             assertThat(informer.awaitSynced(Duration.ofSeconds(20))).isTrue();
-            done(first, "mesh", "peers", "register", "after");
-            done(first, "mesh", "peers", "deregister", "a", "--yes");
+            done(first, "mesh", "peers", "create", "after");
+            done(first, "mesh", "peers", "delete", "a", "--yes");
             until(informer, "after", "b");
 
             done(
                     first,
                     "mesh",
-                    "snapshot",
+                    "backup",
                     "restore",
                     backup.toString(),
                     "--replace",
@@ -156,10 +155,10 @@ class SnapshotIT {
                     directory.resolve("former").toString());
 
             until(informer, "a", "b");
-            done(first, "mesh", "peers", "register", "next");
+            done(first, "mesh", "peers", "create", "next");
             until(informer, "a", "b", "next");
         }
-        assertThat(done(first, "mesh", "audit", "list", "--verb", "Restore")).contains("Restore");
+        assertThat(done(first, "mesh", "audit", "list", "--rpc", "Restore")).contains("Restore");
         done(first, "mesh", "audit", "verify");
     }
 
@@ -167,8 +166,8 @@ class SnapshotIT {
     @Test
     void process_thatLivesThroughARestore_isRegisteredAgain() throws Exception {
         Path backup = directory.resolve("all.backup");
-        done(first, "mesh", "peers", "register", "a");
-        done(first, "mesh", "snapshot", "save", backup.toString());
+        done(first, "mesh", "peers", "create", "a");
+        done(first, "mesh", "backup", "save", backup.toString());
         try (MeshKitClient client = first.newClient();
                 Informer<Peer> informer = Informer.peers(client, WatchPeersRequest.getDefaultInstance())
                         .start();
@@ -178,7 +177,7 @@ class SnapshotIT {
             done(
                     first,
                     "mesh",
-                    "snapshot",
+                    "backup",
                     "restore",
                     backup.toString(),
                     "--replace",
@@ -205,28 +204,28 @@ class SnapshotIT {
     void registryWithRecords_isNotReplacedByMistake_andItsRecordsAreSaved() {
         Path backup = directory.resolve("all.backup");
         Path former = directory.resolve("former.backup");
-        done(first, "mesh", "peers", "register", "a");
-        done(first, "mesh", "snapshot", "save", backup.toString());
-        done(second, "mesh", "peers", "register", "x");
+        done(first, "mesh", "peers", "create", "a");
+        done(first, "mesh", "backup", "save", backup.toString());
+        done(second, "mesh", "peers", "create", "x");
 
-        Cli.Result refused = run(second, "mesh", "snapshot", "restore", backup.toString());
+        Cli.Result refused = run(second, "mesh", "backup", "restore", backup.toString());
         assertThat(refused.exitCode()).isEqualTo(6);
         assertThat(refused.err()).contains("--replace");
-        assertThat(done(second, "mesh", "snapshot", "restore", backup.toString(), "--dry-run"))
+        assertThat(done(second, "mesh", "backup", "restore", backup.toString(), "--dry-run"))
                 .contains("need --replace");
         assertThat(peers(second)).containsExactly("x");
 
-        done(second, "mesh", "snapshot", "restore", backup.toString(), "--replace", "--former", former.toString());
+        done(second, "mesh", "backup", "restore", backup.toString(), "--replace", "--former", former.toString());
         assertThat(peers(second)).containsExactly("a");
-        done(second, "mesh", "snapshot", "restore", former.toString(), "--replace", "--former", backup.toString());
+        done(second, "mesh", "backup", "restore", former.toString(), "--replace", "--former", backup.toString());
         assertThat(peers(second)).containsExactly("x");
     }
 
     @Test
     void damagedForeignAndNewerFiles_areNamed_andChangeNothing() throws Exception {
         Path backup = directory.resolve("all.backup");
-        done(first, "mesh", "peers", "register", "a");
-        done(first, "mesh", "snapshot", "save", backup.toString());
+        done(first, "mesh", "peers", "create", "a");
+        done(first, "mesh", "backup", "save", backup.toString());
         byte[] whole = Files.readAllBytes(backup);
 
         byte[] changed = whole.clone();
@@ -241,17 +240,17 @@ class SnapshotIT {
         refused(newer, 2, "has format 3, but this version of omnirelay reads only backup formats 1 to 2");
         assertThat(peers(second)).isEmpty();
 
-        Cli.Result missing = run(second, "mesh", "snapshot", "restore", "nowhere.backup");
+        Cli.Result missing = run(second, "mesh", "backup", "restore", "nowhere.backup");
         assertThat(missing.exitCode()).isEqualTo(2);
         assertThat(missing.err()).contains("no such file");
-        Cli.Result none = run(second, "mesh", "snapshot", "list", backups().toString());
+        Cli.Result none = run(second, "mesh", "backup", "list", backups().toString());
         assertThat(none.err()).contains("there are no backups in");
     }
 
     private void refused(byte[] content, int exitCode, String says) throws IOException {
         Path file = Files.write(directory.resolve("bad.backup"), content);
         for (String command : List.of("restore", "verify")) {
-            Cli.Result result = run(second, "mesh", "snapshot", command, file.toString());
+            Cli.Result result = run(second, "mesh", "backup", command, file.toString());
             assertThat(result.err()).contains(says);
             assertThat(result.exitCode()).isEqualTo(exitCode);
         }
@@ -262,28 +261,27 @@ class SnapshotIT {
         Path backups = backups();
         Files.writeString(backups.resolve("notes.txt"), "mine");
         for (String peer : List.of("a", "b", "c")) {
-            done(first, "mesh", "peers", "register", peer);
-            done(first, "mesh", "snapshot", "save", backups.toString(), "--full-every", "1ms");
+            done(first, "mesh", "peers", "create", peer);
+            done(first, "mesh", "backup", "save", backups.toString(), "--full-every", "1ms");
         }
         assertThat(files(backups))
                 .hasSize(4)
                 .filteredOn(name -> name.endsWith("-full.backup"))
                 .hasSize(3);
 
-        done(first, "mesh", "snapshot", "save", backups.toString(), "--keep", "1d");
+        done(first, "mesh", "backup", "save", backups.toString(), "--keep", "1d");
         assertThat(files(backups))
                 .filteredOn(name -> !name.endsWith(".unchanged"))
                 .hasSize(4);
-        assertThat(done(first, "mesh", "snapshot", "status", backups.toString()))
-                .contains("ago");
-        assertThat(run(first, "mesh", "snapshot", "status", backups.toString(), "--max-age", "1ms")
+        assertThat(done(first, "mesh", "backup", "status", backups.toString())).contains("ago");
+        assertThat(run(first, "mesh", "backup", "status", backups.toString(), "--max-age", "1ms")
                         .exitCode())
                 .isEqualTo(1);
 
-        done(first, "mesh", "snapshot", "save", backups.toString(), "--keep", "1ms");
+        done(first, "mesh", "backup", "save", backups.toString(), "--keep", "1ms");
         assertThat(files(backups)).filteredOn(name -> name.endsWith(".backup")).hasSize(1);
         assertThat(backups.resolve("notes.txt")).exists();
-        done(first, "mesh", "snapshot", "verify", backups.toString());
+        done(first, "mesh", "backup", "verify", backups.toString());
     }
 
     @Test
@@ -305,14 +303,14 @@ class SnapshotIT {
                     .build());
             writer.end();
         }
-        done(second, "mesh", "peers", "register", "x");
-        done(second, "mesh", "snapshot", "save", backups, "--keep", "1ms");
+        done(second, "mesh", "peers", "create", "x");
+        done(second, "mesh", "backup", "save", backups, "--keep", "1ms");
 
-        done(second, "mesh", "snapshot", "restore", backups, "--history", history, "--replace", "--former", former());
+        done(second, "mesh", "backup", "restore", backups, "--history", history, "--replace", "--former", former());
         assertThat(peers(second)).containsExactly("a");
 
-        done(second, "mesh", "snapshot", "save", backups, "--keep", "1ms", "--prune-other-histories");
-        assertThat(run(second, "mesh", "snapshot", "restore", backups, "--history", history)
+        done(second, "mesh", "backup", "save", backups, "--keep", "1ms", "--prune-other-histories");
+        assertThat(run(second, "mesh", "backup", "restore", backups, "--history", history)
                         .err())
                 .contains("no backup has the history ID " + history, "Specify one of ");
     }
@@ -320,28 +318,28 @@ class SnapshotIT {
     @Test
     void journalThatEndsBeforeTheLastBackup_givesAFullOne_andTheOlderIsStillPruned() throws Exception {
         Path backups = backups();
-        done(first, "mesh", "snapshot", "save", backups.toString());
+        done(first, "mesh", "backup", "save", backups.toString());
         first.reset();
-        done(first, "mesh", "peers", "register", "a");
+        done(first, "mesh", "peers", "create", "a");
 
-        done(first, "mesh", "snapshot", "save", backups.toString(), "--keep", "1ms");
+        done(first, "mesh", "backup", "save", backups.toString(), "--keep", "1ms");
 
         assertThat(files(backups)).singleElement().asString().endsWith("-full.backup");
-        done(second, "mesh", "snapshot", "restore", backups.toString());
+        done(second, "mesh", "backup", "restore", backups.toString());
         assertThat(peers(second)).containsExactly("a");
     }
 
     @Test
     void reader_savesEverythingButTheHashesOfTokens() throws Exception {
-        done(first, "mesh", "peers", "register", "a");
+        done(first, "mesh", "peers", "create", "a");
         String reader = directory.resolve("reader").toString();
         done(first, "mesh", "access", "grant", "dashboards", "--as", "reader", "--context-out", reader);
 
-        Cli.Result saved = run(first, "mesh", "snapshot", "save", backups().toString(), "--context", reader);
+        Cli.Result saved = run(first, "mesh", "backup", "save", backups().toString(), "--context", reader);
 
         assertThat(saved.exitCode()).isZero();
         assertThat(saved.err()).contains("no hashes of tokens");
-        assertThat(done(first, "mesh", "snapshot", "verify", backups().toString()))
+        assertThat(done(first, "mesh", "backup", "verify", backups().toString()))
                 .contains("match the content hash");
     }
 
@@ -353,26 +351,25 @@ class SnapshotIT {
     void status_goesByTheTimeInTheFile_andByWhatCanBeRestored() throws Exception {
         Path backups = backups();
         for (String peer : List.of("a", "b", "c")) {
-            done(first, "mesh", "peers", "register", peer);
-            done(first, "mesh", "snapshot", "save", backups.toString());
+            done(first, "mesh", "peers", "create", peer);
+            done(first, "mesh", "backup", "save", backups.toString());
         }
         List<String> names = files(backups);
         Files.setLastModifiedTime(
                 backups.resolve(names.getLast()), FileTime.from(Instant.now().plusSeconds(60)));
-        assertThat(run(first, "mesh", "snapshot", "status", backups.toString(), "--max-age", "1ms")
+        assertThat(run(first, "mesh", "backup", "status", backups.toString(), "--max-age", "1ms")
                         .exitCode())
                 .isEqualTo(1);
-        assertThat(done(first, "mesh", "snapshot", "verify", backups.toString()))
-                .contains("match the content hash");
+        assertThat(done(first, "mesh", "backup", "verify", backups.toString())).contains("match the content hash");
 
         Files.delete(backups.resolve(names.get(1)));
 
         for (String command : List.of("status", "verify")) {
-            Cli.Result result = run(first, "mesh", "snapshot", command, backups.toString());
+            Cli.Result result = run(first, "mesh", "backup", command, backups.toString());
             assertThat(result.exitCode()).isEqualTo(1);
             assertThat(result.err()).contains(names.getLast() + " cannot be restored");
         }
-        assertThat(done(first, "mesh", "snapshot", "list", backups.toString()))
+        assertThat(done(first, "mesh", "backup", "list", backups.toString()))
                 .contains(names.getFirst())
                 .doesNotContain(names.getLast());
     }
@@ -382,17 +379,17 @@ class SnapshotIT {
         Path backups = backups();
         List<String> times = new ArrayList<>();
         for (String peer : List.of("a", "b", "c", "d")) {
-            done(first, "mesh", "peers", "register", peer);
+            done(first, "mesh", "peers", "create", peer);
             times.add(Timestamps.toString(
                     first.client().peers().get(peer).getMeta().getUpdatedAt()));
-            done(first, "mesh", "snapshot", "save", backups.toString());
+            done(first, "mesh", "backup", "save", backups.toString());
         }
 
-        done(second, "mesh", "snapshot", "restore", backups.toString(), "--time", times.get(2));
+        done(second, "mesh", "backup", "restore", backups.toString(), "--time", times.get(2));
         assertThat(peers(second)).containsExactly("a", "b", "c");
 
         Files.delete(backups.resolve(files(backups).get(2)));
-        Cli.Result gap = run(second, "mesh", "snapshot", "restore", backups.toString(), "--time", times.get(2));
+        Cli.Result gap = run(second, "mesh", "backup", "restore", backups.toString(), "--time", times.get(2));
         assertThat(gap.exitCode()).isEqualTo(2);
         assertThat(gap.err()).contains("have a gap there");
     }
@@ -400,19 +397,19 @@ class SnapshotIT {
     @Test
     void restore_namesTheTimeOfItsRevision_andNotThatOfTheNextBackup() throws Exception {
         String backups = backups().toString();
-        done(first, "mesh", "peers", "register", "a");
-        done(first, "mesh", "snapshot", "save", backups);
-        String ofFirst = done(second, "mesh", "snapshot", "restore", backups, "--dry-run");
+        done(first, "mesh", "peers", "create", "a");
+        done(first, "mesh", "backup", "save", backups);
+        String ofFirst = done(second, "mesh", "backup", "restore", backups, "--dry-run");
         String revision = ofFirst.replaceFirst("(?s).*as of revision (\\d+).*", "$1");
         // Times are shown in seconds.
         long savedIn = Instant.now().getEpochSecond();
         Await.every(50)
                 .alias("the next second has begun")
                 .until(() -> Instant.now().getEpochSecond() > savedIn);
-        done(first, "mesh", "peers", "register", "b");
-        done(first, "mesh", "snapshot", "save", backups);
+        done(first, "mesh", "peers", "create", "b");
+        done(first, "mesh", "backup", "save", backups);
 
-        assertThat(done(second, "mesh", "snapshot", "restore", backups, "--revision", revision, "--dry-run"))
+        assertThat(done(second, "mesh", "backup", "restore", backups, "--revision", revision, "--dry-run"))
                 .isEqualTo(ofFirst);
     }
 
@@ -420,14 +417,14 @@ class SnapshotIT {
     void missingDirectory_isMade_onlyIfItsNameEndsWithASlash() throws Exception {
         Path missing = directory.resolve("missing");
 
-        Cli.Result unclear = run(first, "mesh", "snapshot", "save", missing.toString(), "--keep", "30d");
+        Cli.Result unclear = run(first, "mesh", "backup", "save", missing.toString(), "--keep", "30d");
         assertThat(unclear.exitCode()).isEqualTo(2);
         assertThat(unclear.err()).contains("--keep needs a directory");
-        assertThat(run(first, "mesh", "snapshot", "save", missing + "/deeper/").err())
+        assertThat(run(first, "mesh", "backup", "save", missing + "/deeper/").err())
                 .contains("cannot create");
         assertThat(missing).doesNotExist();
 
-        done(first, "mesh", "snapshot", "save", missing + "/", "--keep", "30d");
+        done(first, "mesh", "backup", "save", missing + "/", "--keep", "30d");
         assertThat(files(missing)).singleElement().asString().endsWith("-full.backup");
     }
 
@@ -438,7 +435,7 @@ class SnapshotIT {
 
         Cli.Result result = new Cli(directory)
                 .with("OMNIRELAY_CONTEXT", first.clientYaml().toString())
-                .runInto(closed, "mesh", "snapshot", "save", "-");
+                .runInto(closed, "mesh", "backup", "save", "-");
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains("the backup is incomplete");
@@ -446,17 +443,16 @@ class SnapshotIT {
 
     @Test
     void pipes_carryABackup() {
-        done(first, "mesh", "peers", "register", "a");
+        done(first, "mesh", "peers", "create", "a");
         ByteArrayOutputStream piped = new ByteArrayOutputStream();
         Cli cli =
                 new Cli(directory).with("OMNIRELAY_CONTEXT", first.clientYaml().toString());
-        assertThat(cli.runInto(piped, "mesh", "snapshot", "save", "-").exitCode())
-                .isZero();
+        assertThat(cli.runInto(piped, "mesh", "backup", "save", "-").exitCode()).isZero();
 
         cli.reading(piped.toByteArray())
                 .ok(
                         "mesh",
-                        "snapshot",
+                        "backup",
                         "restore",
                         "-",
                         "--context",
@@ -464,9 +460,9 @@ class SnapshotIT {
 
         assertThat(peers(second)).containsExactly("a");
         Cli.Result cut = cli.reading(Arrays.copyOf(piped.toByteArray(), piped.size() - 9))
-                .run("mesh", "snapshot", "verify", "-");
+                .run("mesh", "backup", "verify", "-");
         assertThat(cut.err()).contains("standard input is damaged");
-        assertThat(cli.typing("").run("mesh", "snapshot", "save", "-").err()).contains("a backup is binary");
+        assertThat(cli.typing("").run("mesh", "backup", "save", "-").err()).contains("a backup is binary");
     }
 
     @Test
@@ -477,24 +473,24 @@ class SnapshotIT {
                 "mesh",
                 "access",
                 "bindings",
-                "grant",
+                "create",
                 "--id",
                 "former",
                 "--principal",
                 "jwt:x",
                 "--role",
                 "mesh.admin");
-        done(first, "mesh", "snapshot", "save", backup);
-        done(first, "mesh", "access", "bindings", "revoke", "former", "--yes");
+        done(first, "mesh", "backup", "save", backup);
+        done(first, "mesh", "access", "bindings", "delete", "former", "--yes");
 
-        assertThat(done(first, "mesh", "snapshot", "restore", backup, "--dry-run"))
+        assertThat(done(first, "mesh", "backup", "restore", backup, "--dry-run"))
                 .contains("not restored without --restore-access: binding former (mesh.admin for jwt:x)");
-        done(first, "mesh", "snapshot", "restore", backup);
+        done(first, "mesh", "backup", "restore", backup);
         assertThat(done(first, "mesh", "access", "bindings", "list")).doesNotContain("jwt:x");
 
-        assertThat(done(first, "mesh", "snapshot", "restore", backup, "--restore-access", "--dry-run"))
+        assertThat(done(first, "mesh", "backup", "restore", backup, "--restore-access", "--dry-run"))
                 .contains("added: binding former");
-        done(first, "mesh", "snapshot", "restore", backup, "--restore-access");
+        done(first, "mesh", "backup", "restore", backup, "--restore-access");
         assertThat(done(first, "mesh", "access", "bindings", "list")).contains("jwt:x");
     }
 }

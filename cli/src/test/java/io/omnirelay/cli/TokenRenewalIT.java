@@ -53,7 +53,7 @@ class TokenRenewalIT extends GrantedCredentials {
             }
 
             Await.until(() -> Timestamps.toMillis(operator.quorum().whoAmI().getTime()) > firstExpiryMs);
-            admin.ok("mesh", "peers", "register", "latecomer", "--role", "late");
+            admin.ok("mesh", "peers", "create", "latecomer", "--role", "late");
 
             Await.until(() ->
                     seen.stream().filter(event -> event.contains("latecomer")).count() >= fleet.size());

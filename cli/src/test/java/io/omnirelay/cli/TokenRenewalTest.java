@@ -40,7 +40,7 @@ class TokenRenewalTest extends GrantedCredentials {
     @Test
     void makeRenewable_keepsTheTokenAndTheBindingsOfItsGrant() {
         grant("old", "--as service --role old --for 30d");
-        admin.ok("mesh access bindings grant --id extra --principal old --role mesh.read --expires-at 2d".split(" "));
+        admin.ok("mesh access bindings create --id extra --principal old --role mesh.read --expires-at 2d".split(" "));
         assertThat(as("old").ok("mesh", "whoami")).contains("expires at").containsPattern("renewable +false");
         assertThat(as("old").run("mesh", "access", "tokens", "renew").err()).contains("is not renewable");
 
@@ -113,7 +113,7 @@ class TokenRenewalTest extends GrantedCredentials {
     @Test
     void client_warnsOfAFixedToken_andRenewsItOnceItIsRenewable() {
         grant("shop", "--as service --role shop --for 1h");
-        admin.ok("mesh access bindings grant --id b --principal shop --role mesh.read --expires-at 10m".split(" "));
+        admin.ok("mesh access bindings create --id b --principal shop --role mesh.read --expires-at 10m".split(" "));
         List<String> warnings = new CopyOnWriteArrayList<>();
         ClientObserver observer = new ClientObserver() {
             @Override
@@ -128,7 +128,7 @@ class TokenRenewalTest extends GrantedCredentials {
             Await.until(() -> !warnings.isEmpty());
             assertThat(warnings).singleElement().asString().contains("The binding b of shop expires at");
 
-            admin.ok("mesh", "access", "bindings", "revoke", "b", "--yes");
+            admin.ok("mesh", "access", "bindings", "delete", "b", "--yes");
             // With this period, the hour that is left makes the renewal due.
             admin.ok("mesh", "access", "tokens", "make-renewable", token("shop").getId(), "--ttl", "30d");
             client.credential().checkNow();

@@ -106,7 +106,7 @@ public final class GrowthCommand implements Callable<Integer> {
     int rate;
 
     @Option(
-            names = {"--idle-within", "--calm-within"},
+            names = "--idle-within",
             paramLabel = "TIME",
             defaultValue = "2m",
             description = "How long to wait, before each size and each number of watchers, until all nodes together use"

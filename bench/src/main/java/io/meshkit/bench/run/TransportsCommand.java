@@ -63,7 +63,7 @@ public final class TransportsCommand implements Callable<Integer> {
     String node;
 
     @Option(
-            names = {"--transports", "--ways"},
+            names = "--transports",
             split = ",",
             paramLabel = "WAY",
             defaultValue = "grpc-h2,grpc-h2-https,grpc-h3,rest-h2,rest-h3",

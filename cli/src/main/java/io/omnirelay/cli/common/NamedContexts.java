@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Stores the CLI's named contexts, which users create with {@code omnirelay context add}. As in kubectl, a context
+ * Stores the CLI's named contexts, which users create with {@code omnirelay context create}. As in kubectl, a context
  * selects endpoints and credentials; here it is a client.yaml file. For each context, the directory has a file with the
  * context's name that contains the path of its client.yaml.
  */

@@ -88,13 +88,13 @@ public final class ContextCommand {
         CONTEXTS.print(rows, streams.withRows(global.rows()));
         if (rows.stream().noneMatch(Row::current) && Files.exists(current)) {
             streams.note(
-                    "commands use " + current + ", which has no name; add one with omnirelay context add NAME FILE");
+                    "commands use " + current + ", which has no name; add one with omnirelay context create NAME FILE");
         }
         return 0;
     }
 
     @IgnoredOptions({"--context", "--timeout", "--node", "--transport", "--verbose", "--output", "--json"})
-    @Command(name = "create", aliases = "add", description = "Gives a name to a client.yaml, which stays where it is.")
+    @Command(name = "create", description = "Gives a name to a client.yaml, which stays where it is.")
     int add(
             @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name,
             @Parameters(paramLabel = "FILE|DIR", description = "The client.yaml, or its directory.") Path path,
@@ -137,7 +137,7 @@ public final class ContextCommand {
     }
 
     @IgnoredOptions({"--context", "--timeout", "--node", "--transport", "--verbose", "--output", "--json"})
-    @Command(name = "delete", aliases = "remove", description = "Removes the name; the client.yaml stays.")
+    @Command(name = "delete", description = "Removes the name; the client.yaml stays.")
     int remove(@Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name) throws IOException {
         Path file = require(name);
         contexts.remove(name);

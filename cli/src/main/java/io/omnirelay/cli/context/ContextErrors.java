@@ -20,7 +20,7 @@ final class ContextErrors {
         return RegistryException.of(
                 ErrorCode.NOT_FOUND,
                 "there is no context " + name,
-                "See omnirelay context list, or add it with omnirelay context add NAME FILE.");
+                "See omnirelay context list, or add it with omnirelay context create NAME FILE.");
     }
 
     static RegistryException indirectEndpoints() {

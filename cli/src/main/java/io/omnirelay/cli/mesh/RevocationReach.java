@@ -66,7 +66,7 @@ public final class RevocationReach {
                     "without sharing, revocations are not copied between " + String.join(", ", names())
                             + ". Repeat those of the last seconds, or from while a region was unreachable, in each"
                             + " region. For a token",
-                    "access tokens revoke ID");
+                    "access tokens delete ID");
         }
     }
 
@@ -76,7 +76,7 @@ public final class RevocationReach {
             print(
                     region + " and the other regions will keep accepting any credentials that they have shared, but"
                             + " will no longer exchange revocations. Revoke those credentials on both sides. For a token",
-                    "access tokens revoke ID");
+                    "access tokens delete ID");
         }
     }
 

@@ -116,7 +116,6 @@ final class MembersCommand {
     }
 
     @Command(
-            aliases = "delete",
             description =
                     "Removes a member permanently; its process stops. A leader must transfer its leadership first.")
     int remove(

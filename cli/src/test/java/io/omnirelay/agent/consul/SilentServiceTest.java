@@ -71,7 +71,7 @@ class SilentServiceTest {
         clock.advance(Duration.ofMinutes(6));
         Await.until(() -> client.leases().summary().getSuspect() == 2);
         awaitCallsGoTo("127.0.0.1", "127.0.0.2");
-        admin.ok("mesh", "peers", "register", "spare", "--role", "web", "--endpoint", "http=127.0.0.3:80");
+        admin.ok("mesh", "peers", "create", "spare", "--role", "web", "--endpoint", "http=127.0.0.3:80");
         awaitCallsGoTo("127.0.0.3");
         client.peers().cordon("spare", MutationOptions.getDefaultInstance());
         awaitCallsGoTo("127.0.0.1", "127.0.0.2");

@@ -99,7 +99,7 @@ class WrapperIT {
         // It is refused until the new quorum has raised its feature level.
         Await.until(() -> admin.run("mesh", "lock", "ready", "--wait=0", "true").exitCode() == 0);
         admin.ok("mesh", "config", "put", "app", "-f", "" + Files.writeString(home.resolve("app.yaml"), "a: 1\n"));
-        admin.ok("mesh", "peers", "register", "old-1", "--role", "old", "--label", "age=old");
+        admin.ok("mesh", "peers", "create", "old-1", "--role", "old", "--label", "age=old");
 
         Path launcher = Files.createDirectory(home.resolve("bin")).resolve("omnirelay");
         script(launcher, Files.readString(Path.of("..", "omnirelay")));

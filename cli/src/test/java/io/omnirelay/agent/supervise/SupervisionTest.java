@@ -73,8 +73,8 @@ class SupervisionTest {
                 admin.run("mesh", "access", "grant", "web", "--as=service", "--role=web", "--context-out", context)
                                 .exitCode()
                         == 0);
-        admin.ok(("mesh access bindings grant --principal web --role mesh.operate"
-                        + " --verb Campaign,KeepAlive,Resign,WatchLeaderships")
+        admin.ok(("mesh access bindings create --principal web --role mesh.operate"
+                        + " --rpc Campaign,KeepAlive,Resign,WatchLeaderships")
                 .split(" "));
         operator = MeshKitClient.open(ClientContext.load(quorum.resolve("client.yaml")));
         client = connect();
@@ -306,7 +306,7 @@ class SupervisionTest {
 
     @Test
     void register_showsTheLease_andReplacesAnAddressOnRequest() {
-        String register = "mesh peers register moving --role web --lease-ttl 60s --endpoint http=127.0.0.1:";
+        String register = "mesh peers create moving --role web --lease-ttl 60s --endpoint http=127.0.0.1:";
         Cli service = new Cli(directory).with("OMNIRELAY_CONTEXT", context);
 
         String first = service.ok((register + "1 --replace --request-id r").split(" "));

@@ -75,14 +75,14 @@ class RegistryClockTest {
         assertAhead(
                 ((ListAuditRequest) registry.requests("ListAudit").getFirst()).getSince(), THREE_HOURS.minusHours(1));
 
-        run("mesh access bindings grant --principal p --role mesh.read --expires-at 12h");
+        run("mesh access bindings create --principal p --role mesh.read --expires-at 12h");
         assertAhead(
                 ((GrantAccessRequest) registry.requests("GrantAccess").getFirst())
                         .getBinding()
                         .getExpiresAt(),
                 THREE_HOURS.plusHours(12));
 
-        run("mesh access tokens list --ending-within 7d --unused-for 30d");
+        run("mesh access tokens list --expiring-within 7d --unused-for 30d");
         ListTokensRequest tokens =
                 (ListTokensRequest) registry.requests("ListTokens").getFirst();
         assertAhead(tokens.getExpiresAfter(), THREE_HOURS);

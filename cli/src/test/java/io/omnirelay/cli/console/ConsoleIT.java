@@ -153,10 +153,10 @@ class ConsoleIT {
     }
 
     private static Path contextOf(String principal, String roleAndOptions) throws IOException {
-        cli.ok(("mesh access bindings grant --principal " + principal + " --role " + roleAndOptions).split(" "));
+        cli.ok(("mesh access bindings create --principal " + principal + " --role " + roleAndOptions).split(" "));
         Path context = Files.createDirectories(directory.resolve(principal));
         Files.writeString(
-                context.resolve("token"), cli.ok("mesh", "access", "tokens", "issue", principal, "--secret-only"));
+                context.resolve("token"), cli.ok("mesh", "access", "tokens", "create", principal, "--secret-only"));
         Files.writeString(
                 context.resolve("client.yaml"),
                 Files.readString(context().resolve("client.yaml"))
@@ -183,7 +183,7 @@ class ConsoleIT {
 
     @Test
     void approval_isAskedForGivenAndUsed_orRejected() throws Exception {
-        cli.ok("mesh", "policies", "put", "drains", "--verb", "DrainPeer", "--require-approvals", "1");
+        cli.ok("mesh", "policies", "put", "drains", "--rpc", "DrainPeer", "--require-approvals", "1");
         Path other = contextOf("colleague", "mesh.admin");
         visit(admin, "#mesh?peer=peer-0009");
         browser.press("Drain");
@@ -282,7 +282,7 @@ class ConsoleIT {
         browser.run("window.fetch = realFetch; gate.resolve()");
 
         browser.await(rowCount + " === 110");
-        cli.ok("mesh", "peers", "deregister", "audited", "--yes");
+        cli.ok("mesh", "peers", "delete", "audited", "--yes");
     }
 
     @Test

@@ -158,7 +158,7 @@ class ConsolePictures {
                     {"shard": {"namespace": "orders", "shardId": "orders-%02d", "ownerNodeId": "eu-central-1-gateway-001",
                      "strategyId": "rendezvous", "capacityHint": 1}}""".formatted(i));
         }
-        ok("mesh", "policies", "put", "quarantines", "--verb", "QuarantinePeer", "--require-approvals", "1");
+        ok("mesh", "policies", "put", "quarantines", "--rpc", "QuarantinePeer", "--require-approvals", "1");
         ok(
                 "mesh",
                 "peers",

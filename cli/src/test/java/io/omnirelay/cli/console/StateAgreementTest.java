@@ -200,7 +200,7 @@ class StateAgreementTest {
         Path file = registry.context.resolve("current.yaml");
         Files.writeString(
                 registry.context.resolve("current.token"),
-                registry.cli.ok("mesh", "access", "tokens", "issue", "current", "--ttl", "1h", "--secret-only"));
+                registry.cli.ok("mesh", "access", "tokens", "create", "current", "--ttl", "1h", "--secret-only"));
         Files.writeString(
                 file,
                 Files.readString(registry.context.resolve("client.yaml"))

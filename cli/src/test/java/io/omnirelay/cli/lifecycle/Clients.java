@@ -67,7 +67,7 @@ final class Clients implements AutoCloseable {
         revocations.clear();
         operator.ok("mesh access grant team --as operator --for " + LIFETIME.toDays() + "d --context-out " + team);
         // That binding expires with the first token.
-        operator.ok("mesh access bindings grant --role mesh.operate --principal team");
+        operator.ok("mesh access bindings create --role mesh.operate --principal team");
         tokenIssued = ++events;
         Files.copy(team.resolve("client.yaml"), team.resolve("forgotten.yaml"));
         applications.add(new Application(operator.directory()));
@@ -81,7 +81,7 @@ final class Clients implements AutoCloseable {
                 "mesh bootstrap issue-token --role gateway --certificate-lifetime " + LIFETIME.toDays() + "d");
         operator.ok("mesh bootstrap join --spiffe-id workload/gateway/w" + workloadJoined + " --server "
                 + operator.server() + " --token-file " + token + " --out " + workload());
-        operator.ok("mesh access bindings grant --role mesh.operate --principal " + spiffeId());
+        operator.ok("mesh access bindings create --role mesh.operate --principal " + spiffeId());
         return new Application(workload());
     }
 
@@ -202,14 +202,14 @@ final class Clients implements AutoCloseable {
         int issued = tokenIssued;
         refuse(teamToken(), "that was revoked");
         issueToken();
-        revoke("mesh access tokens revoke " + id + " --yes", issued);
+        revoke("mesh access tokens delete " + id + " --yes", issued);
     }
 
     private void issueToken() throws IOException {
         tokenIssued = ++events;
         SecretFiles.write(
                 team.resolve("token"),
-                operator.ok("mesh access tokens issue team --secret-only --ttl " + LIFETIME.toDays() + "d"));
+                operator.ok("mesh access tokens create team --secret-only --ttl " + LIFETIME.toDays() + "d"));
         applications.get(1).restart();
     }
 

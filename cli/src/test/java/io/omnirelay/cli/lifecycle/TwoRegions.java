@@ -68,7 +68,7 @@ final class TwoRegions {
         for (Site site : List.of(first, second)) {
             String quorumId = ClientContext.load(site.operator().directory()).clusterId();
             first.operator()
-                    .ok("mesh access bindings grant --role mesh.admin --principal "
+                    .ok("mesh access bindings create --role mesh.admin --principal "
                             + QuorumFiles.administratorSpiffeId(quorumId));
         }
         first.operator().ok("mesh replication share-credentials");
@@ -239,7 +239,7 @@ final class TwoRegions {
         site.stop();
         other(site)
                 .operator()
-                .ok("mesh access tokens revoke " + issued.getToken().getId() + " --yes");
+                .ok("mesh access tokens delete " + issued.getToken().getId() + " --yes");
         clients.refuse(token, "that was revoked while " + site.name() + " was lost");
         return new Remains(source, token);
     }

@@ -206,9 +206,9 @@ class AccessCommandTest {
                         .setResult(MutationResult.newBuilder().setChanged(true).setRevision(41))
                         .build());
         Goldens.check(
-                "bindings-grant.txt",
-                out("mesh access bindings grant --id b-1 --group spiffe://mesh/workload/* --role edge-operator"
-                        + " --namespace events --cluster eu,us --selector team=edge --verb CordonPeer"
+                "bindings-create.txt",
+                out("mesh access bindings create --id b-1 --group spiffe://mesh/workload/* --role edge-operator"
+                        + " --namespace events --cluster eu,us --selector team=edge --rpc CordonPeer"
                         + " --expires-at 2027-01-15T08:00:00Z"));
         GrantAccessRequest request =
                 (GrantAccessRequest) registry.requests("GrantAccess").get(0);
@@ -219,21 +219,21 @@ class AccessCommandTest {
 
     @Test
     void tokensIssue_showsTheSecretOnce_onStandardOutput() {
-        Goldens.check("tokens-issue.txt", out("mesh access tokens issue ci"));
-        assertThat(out("mesh access tokens issue ci --json")).containsOnlyOnce(SECRET);
-        assertThat(out("mesh access tokens issue ci --secret-only")).isEqualTo(SECRET + System.lineSeparator());
+        Goldens.check("tokens-create.txt", out("mesh access tokens create ci"));
+        assertThat(out("mesh access tokens create ci --json")).containsOnlyOnce(SECRET);
+        assertThat(out("mesh access tokens create ci --secret-only")).isEqualTo(SECRET + System.lineSeparator());
     }
 
     @Test
     void tokensIssue_verbose_leavesTheSecretOutOfTheTrace() {
-        Cli.Result result = cli.with("OMNIRELAY_DEBUG", "1").run("mesh", "access", "tokens", "issue", "ci", "-v");
+        Cli.Result result = cli.with("OMNIRELAY_DEBUG", "1").run("mesh", "access", "tokens", "create", "ci", "-v");
         assertThat(result.err()).startsWith("IssueToken: ").doesNotContain(SECRET);
         assertThat(result.out()).containsOnlyOnce(SECRET);
     }
 
     @Test
     void tokensIssue_everyField_reachesTheRequest() {
-        Cli.Result result = run("mesh access tokens issue ci --group builders,night --ttl 12h --batch night"
+        Cli.Result result = run("mesh access tokens create ci --group builders,night --ttl 12h --batch night"
                 + " --scope-max mesh.read --description nightly --request-id id-1 --dry-run");
         assertThat(result.exitCode()).isZero();
         assertThat(result.out()).contains("dry run, would change").doesNotContain("secret");
@@ -253,13 +253,13 @@ class AccessCommandTest {
     @Test
     void tokensIssue_repeatedAnswer_saysThatTheSecretIsGone() {
         registry.on("IssueToken", q -> issued("", true));
-        Cli.Result result = run("mesh access tokens issue ci --request-id id-1");
+        Cli.Result result = run("mesh access tokens create ci --request-id id-1");
         assertThat(result.exitCode()).isZero();
         assertThat(result.out()).contains("replayed from an earlier request");
         assertThat(result.err())
                 .contains("token t-1 was issued by an earlier request")
                 .contains("revoke it and issue another");
-        Cli.Result only = run("mesh access tokens issue ci --request-id id-1 --secret-only");
+        Cli.Result only = run("mesh access tokens create ci --request-id id-1 --secret-only");
         assertThat(only.exitCode()).isEqualTo(ErrorCode.PRECONDITION_FAILED.exitCode());
         assertThat(only.out()).isEmpty();
         assertThat(only.err()).contains("Revoke it and issue another.");
@@ -445,10 +445,10 @@ class AccessCommandTest {
     @ParameterizedTest
     @CsvSource({
         "mesh access roles put r --permission mesh.read,PutRole",
-        "mesh access bindings grant --principal p --role mesh.read,GrantAccess",
-        "mesh access bindings revoke b --yes,RevokeAccess",
-        "mesh access tokens issue p,IssueToken",
-        "mesh access tokens revoke t --yes,RevokeToken",
+        "mesh access bindings create --principal p --role mesh.read,GrantAccess",
+        "mesh access bindings delete b --yes,RevokeAccess",
+        "mesh access tokens create p,IssueToken",
+        "mesh access tokens delete t --yes,RevokeToken",
         "mesh access tokens list,ListTokens"
     })
     void forbidden_exits3(String command, String verb) {
@@ -468,8 +468,8 @@ class AccessCommandTest {
             }
             throw RegistryException.of(ErrorCode.PRECONDITION_FAILED, "binding b is the last", "or say force");
         });
-        assertThat(run("mesh access bindings revoke b --yes").exitCode()).isEqualTo(6);
-        assertThat(run("mesh access bindings revoke b --yes --force").exitCode())
+        assertThat(run("mesh access bindings delete b --yes").exitCode()).isEqualTo(6);
+        assertThat(run("mesh access bindings delete b --yes --force").exitCode())
                 .isZero();
     }
 
@@ -481,16 +481,16 @@ class AccessCommandTest {
                 "mesh access roles put r|--permission",
                 "mesh access roles put r --permission root|observe, read, operate, admin",
                 "mesh access roles put r --permission mesh.operate:|RPC names after the colon",
-                "mesh access bindings grant --role mesh.read|--group",
-                "mesh access bindings grant --principal p|mesh.read",
-                "mesh access bindings grant --principal p --group g --role mesh.read|either --principal or --group",
-                "mesh access bindings grant --principal p --role r --expires-at tomorrow|2027-01-31T12:00:00Z",
-                "mesh access bindings revoke|Missing required parameter",
-                "mesh access bindings revok b|bindings delete b",
-                "mesh access tokens issue p --ttl 0d|30d",
-                "mesh access tokens issue p --ttl 999999999d|at most",
-                "mesh access tokens issue p --scope-max mesh.root|observe, read, operate, admin",
-                "mesh access tokens issue p --secret-only --dry-run|--secret-only and --dry-run cannot be used together",
+                "mesh access bindings create --role mesh.read|--group",
+                "mesh access bindings create --principal p|mesh.read",
+                "mesh access bindings create --principal p --group g --role mesh.read|either --principal or --group",
+                "mesh access bindings create --principal p --role r --expires-at tomorrow|2027-01-31T12:00:00Z",
+                "mesh access bindings delete|Missing required parameter",
+                "mesh access bindings delte b|bindings delete b",
+                "mesh access tokens create p --ttl 0d|30d",
+                "mesh access tokens create p --ttl 999999999d|at most",
+                "mesh access tokens create p --scope-max mesh.root|observe, read, operate, admin",
+                "mesh access tokens create p --secret-only --dry-run|--secret-only and --dry-run cannot be used together",
                 "mesh access can-i CordonPeer --group g|--principal"
             })
     void misuse_exits2WithAHint(String command, String expected) {
@@ -504,7 +504,7 @@ class AccessCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"roles delete x", "bindings revoke x", "tokens revoke x", "tokens revoke-batch x"})
+    @ValueSource(strings = {"roles delete x", "bindings delete x", "tokens delete x", "tokens revoke-batch x"})
     void destructive_needsYesOrTheNameTyped(String command) {
         assertThat(run("mesh access " + command).err()).contains("--yes");
         assertThat(cli.typing("y\n").run(("mesh access " + command).split(" ")).exitCode())

@@ -30,7 +30,7 @@ class ApplyOwnershipTest extends ApplyFixture {
         String export = mesh("export");
         register("moved", "new");
         mesh("shards delete n s --yes");
-        mesh("peers deregister gone --yes");
+        mesh("peers delete gone --yes");
 
         Cli.Result applied = piped("apply", export);
 

@@ -70,7 +70,7 @@ class ApplySetTest extends ApplyFixture {
         piped("apply", "services: [{name: copy, meta: {labels: {meshkit.io/set: a}}}]");
         mesh("services delete recreated --yes");
         mesh("services put recreated");
-        mesh("peers register taken --label meshkit.io/set=a --lease-ttl 10m");
+        mesh("peers create taken --label meshkit.io/set=a --lease-ttl 10m");
         assertThat(piped("apply --set b", services("moved")).out()).contains("belongs to the set a");
         assertThat(piped("apply --set b --override set", services("moved")).exitCode())
                 .isZero();
@@ -138,7 +138,7 @@ class ApplySetTest extends ApplyFixture {
 
         assertThat(mesh("export --for-git")).doesNotContain("carol");
         assertThat(mesh("export --for-git --only bindings")).contains("carol");
-        assertThat(cli.run("mesh", "access", "bindings", "revoke", "b", "--yes").err())
+        assertThat(cli.run("mesh", "access", "bindings", "delete", "b", "--yes").err())
                 .contains("b belongs to the set a");
         assertThat(cli.run("mesh", "access", "end", "carol", "--yes").err()).contains("c belongs to the set a");
     }

@@ -91,7 +91,7 @@ class FailoverPolicyCommandTest {
     @Test
     void peerThatNeverExpires_isReported() {
         update("us --ready true");
-        cli.ok("mesh", "peers", "register", "eu-1", "--cluster", "eu");
+        cli.ok("mesh", "peers", "create", "eu-1", "--cluster", "eu");
 
         assertThat(update("eu --unhealthy-for 1m")).contains("peers without a lease");
     }

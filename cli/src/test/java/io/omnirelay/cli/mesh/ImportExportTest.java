@@ -305,7 +305,7 @@ class ImportExportTest {
     @Test
     void export_keepsEndpointsAndCallPolicies() throws Exception {
         registry.upgraded();
-        assertThat(cli.run("mesh", "peers", "register", "db", "--endpoint", "tcp=h:1", "--endpoint", "https=h:2")
+        assertThat(cli.run("mesh", "peers", "create", "db", "--endpoint", "tcp=h:1", "--endpoint", "https=h:2")
                         .exitCode())
                 .isZero();
         String put = "mesh services put db --endpoint https --tls --call-timeout 1500ms --retries 2 --host-header h:2"

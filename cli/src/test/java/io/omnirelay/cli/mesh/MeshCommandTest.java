@@ -262,7 +262,7 @@ class MeshCommandTest {
         "'mesh peers list --help',help-peers-list.txt",
         "'mesh import --help',help-import.txt",
         "'mesh access --help',help-access.txt",
-        "'mesh access tokens issue --help',help-tokens-issue.txt",
+        "'mesh access tokens create --help',help-tokens-create.txt",
         "'quorum up --help',help-quorum-up.txt"
     })
     void help(String command, String golden) {

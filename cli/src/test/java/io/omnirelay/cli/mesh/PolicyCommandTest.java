@@ -61,9 +61,8 @@ class PolicyCommandTest {
                         .setResult(MutationResult.newBuilder().setChanged(true).setRevision(7))
                         .build());
 
-        Cli.Result result =
-                run("mesh policies put p --verb Delete*,DrainPeer --namespace n --cluster c --require-reason"
-                        + " --ticket-pattern CHG-# --require-approvals 2 --approval-ttl 4h");
+        Cli.Result result = run("mesh policies put p --rpc Delete*,DrainPeer --namespace n --cluster c --require-reason"
+                + " --ticket-pattern CHG-# --require-approvals 2 --approval-ttl 4h");
 
         assertThat(result.err()).isEmpty();
         assertThat(result.out())

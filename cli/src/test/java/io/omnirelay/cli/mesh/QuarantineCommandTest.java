@@ -22,7 +22,7 @@ class QuarantineCommandTest {
     void start() throws Exception {
         registry = new DomainRegistry(directory.resolve("registry")).upgraded();
         file = directory.resolve("mesh.yaml").toString();
-        ok("mesh", "peers", "register", "p");
+        ok("mesh", "peers", "create", "p");
     }
 
     @AfterEach
@@ -55,7 +55,7 @@ class QuarantineCommandTest {
         assertThat(ok("mesh", "peers", "list")).contains("quarantined");
 
         ok("mesh", "peers", "unquarantine", "p");
-        ok("mesh", "peers", "deregister", "p", "--yes");
+        ok("mesh", "peers", "delete", "p", "--yes");
         ok("mesh", "import", file);
         assertThat(ok("mesh", "peers", "list")).contains("quarantined");
     }

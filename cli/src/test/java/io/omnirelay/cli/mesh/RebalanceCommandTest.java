@@ -258,12 +258,12 @@ class RebalanceCommandTest {
                                 RebalanceMove.State.FAILED))
                         .build());
         open(PENDING);
-        out("mesh shards rebalance show orders");
+        out("mesh shards rebalance get orders");
         assertThat(((GetRebalancePlanRequest)
                                 registry.requests("GetRebalancePlan").getFirst())
                         .getId())
                 .isEqualTo("orders.12");
-        assertThat(out("mesh shards rebalance show orders.12"))
+        assertThat(out("mesh shards rebalance get orders.12"))
                 .contains("1/2")
                 .contains("w-1 did not let go within 1m")
                 .contains("load=2.5 locality=-0.13");

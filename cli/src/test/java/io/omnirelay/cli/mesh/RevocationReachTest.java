@@ -86,8 +86,8 @@ class RevocationReachTest {
     @CsvSource({
         "access end p, false, true, true",
         "access end p, true, true, false",
-        "access tokens revoke t, false, false, false",
-        "access tokens revoke t, true, false, true",
+        "access tokens delete t, false, false, false",
+        "access tokens delete t, true, false, true",
         "access tokens revoke-batch b, false, true, true",
         "bootstrap revoke-token --batch b, true, true, true",
         "bootstrap revoke-certificate --batch b, false, true, true",
@@ -130,7 +130,7 @@ class RevocationReachTest {
         }
         registry.on("GetReplicationStatus", q -> status.build());
 
-        assertThat(run("access tokens revoke t").err()).contains("may not reach us.");
+        assertThat(run("access tokens delete t").err()).contains("may not reach us.");
     }
 
     @Test
@@ -190,6 +190,6 @@ class RevocationReachTest {
 
     @Test
     void unshare_warnsOfPendingRevocations() {
-        assertThat(run("replication share-credentials --off").err()).contains("eu, us", "tokens revoke ID");
+        assertThat(run("replication share-credentials --off").err()).contains("eu, us", "tokens delete ID");
     }
 }

@@ -69,7 +69,7 @@ class UpgradedAccessTest {
         });
 
         Cli.Result result =
-                cli.run("mesh access bindings grant --principal shop --role mesh.operate --peer-role shop".split(" "));
+                cli.run("mesh access bindings create --principal shop --role mesh.operate --peer-role shop".split(" "));
 
         assertThat(result.err()).contains("by labels alone: pay", "mesh services restrict");
         assertThat(result.exitCode() == 0).isEqualTo(granted);

@@ -49,7 +49,7 @@ function records(kind) {
 const nextSteps = () => html`
   <section><h2>The registry is empty. Next steps:</h2>
     <p>Register an instance of a service:</p>
-    <pre>omnirelay mesh peers register orders-1 --role orders --endpoint grpc=10.0.0.7:8443</pre>
+    <pre>omnirelay mesh peers create orders-1 --role orders --endpoint grpc=10.0.0.7:8443</pre>
     <p><a href=${link('config', {create: 'yes'})}>Create a config document</a>, or store a file:</p>
     <pre>omnirelay mesh config put orders -f application.yml</pre>
     <p>Or import the sample mesh:</p>

@@ -75,7 +75,7 @@ final class BindingFields {
     String selector;
 
     @Option(
-            names = {"--rpc", "--verb"},
+            names = "--rpc",
             paramLabel = "RPC",
             split = ",",
             description = "Limit to this RPC of the role, for example CordonPeer. Repeatable.")

@@ -75,7 +75,6 @@ public final class BindingsCommand {
 
     @Command(
             name = "create",
-            aliases = "grant",
             description = "Grants a role to a principal or group; replaces any binding with the same id.")
     int grant(
             @Mixin BindingFields fields,
@@ -108,7 +107,6 @@ public final class BindingsCommand {
 
     @Command(
             name = "delete",
-            aliases = "revoke",
             description = "Revokes a binding. Changes that are applied afterwards are authorized without it.")
     int revoke(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,

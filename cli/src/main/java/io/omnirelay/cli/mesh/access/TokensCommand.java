@@ -60,7 +60,7 @@ public final class TokensCommand {
             @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
                     String search,
             @Option(
-                            names = {"--expiring-within", "--ending-within"},
+                            names = "--expiring-within",
                             paramLabel = "TIME",
                             description = "Only valid tokens that expire within this duration, for example 7d.")
                     @Nullable
@@ -124,7 +124,6 @@ public final class TokensCommand {
 
     @Command(
             name = "create",
-            aliases = "issue",
             description = {
                 "Issues a token. Its secret is printed only once.",
                 "The token has the permissions bound to its principal and groups; see bindings create."
@@ -240,7 +239,7 @@ public final class TokensCommand {
                 response -> new PrincipalAccess(access.mesh).removeBindingExpiry(response.getToken(), flags));
     }
 
-    @Command(name = "delete", aliases = "revoke", description = "Revokes a token immediately on every node.")
+    @Command(name = "delete", description = "Revokes a token immediately on every node.")
     int revoke(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
@@ -250,7 +249,7 @@ public final class TokensCommand {
                 AccessServiceGrpc.getRevokeTokenMethod(),
                 RevokeTokenRequest.newBuilder().setId(id).setForce(force).build(),
                 flags,
-                (response, reach) -> reach.warn(Target.ONE_CREDENTIAL, "access tokens revoke", id));
+                (response, reach) -> reach.warn(Target.ONE_CREDENTIAL, "access tokens delete", id));
     }
 
     @Command(

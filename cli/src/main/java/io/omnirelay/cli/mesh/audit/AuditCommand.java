@@ -68,10 +68,7 @@ public final class AuditCommand {
                             description = "With --kind: the record's name (NAMESPACE/SHARD for a shard).")
                     @Nullable
                     String name,
-            @Option(
-                            names = {"--rpc", "--verb"},
-                            paramLabel = "RPC",
-                            description = "Filter by RPC, for example CordonPeer.")
+            @Option(names = "--rpc", paramLabel = "RPC", description = "Filter by RPC, for example CordonPeer.")
                     @Nullable
                     String rpc,
             @Option(names = "--request-id", paramLabel = "ID") @Nullable String requestId,

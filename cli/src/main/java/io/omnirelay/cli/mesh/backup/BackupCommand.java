@@ -44,7 +44,6 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "backup",
-        aliases = "snapshot",
         description = "Manages backups of the registry's records and their history.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)

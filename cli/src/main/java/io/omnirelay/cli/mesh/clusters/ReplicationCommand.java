@@ -140,7 +140,7 @@ public final class ReplicationCommand {
         }
     }
 
-    @Command(aliases = "delete", description = "Stops replicating to a region. It stays read-only until it leaves.")
+    @Command(description = "Stops replicating to a region. It stays read-only until it leaves.")
     int remove(
             @Parameters(paramLabel = "REGION", description = REGION_HELP) String region, @Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {

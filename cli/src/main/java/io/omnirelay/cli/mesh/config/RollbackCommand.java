@@ -46,7 +46,7 @@ public final class RollbackCommand implements Callable<Integer> {
     Long targetRevision;
 
     @Option(
-            names = {"--to-version", "--version"},
+            names = "--to-version",
             paramLabel = "N",
             description = "The number of the version, as the console and config history show it. Default: the"
                     + " previous version.")

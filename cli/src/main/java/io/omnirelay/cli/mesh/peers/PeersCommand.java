@@ -137,7 +137,6 @@ public final class PeersCommand {
 
     @Command(
             name = "create",
-            aliases = "register",
             description = {
                 "Registers a peer.",
                 "To keep a program registered only while it is healthy, use mesh run instead."
@@ -389,7 +388,7 @@ public final class PeersCommand {
                 id);
     }
 
-    @Command(name = "delete", aliases = "deregister", description = "Removes a peer from the registry.")
+    @Command(name = "delete", description = "Removes a peer from the registry.")
     int deregister(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PeerServiceGrpc.getDeregisterPeerMethod(),

@@ -46,10 +46,7 @@ public final class ApprovalsCommand {
                             description = "Filter by the principal that created the request.")
                     @Nullable
                     String requester,
-            @Option(
-                            names = {"--rpc", "--verb"},
-                            paramLabel = "RPC",
-                            description = "Filter by RPC, for example DrainPeer.")
+            @Option(names = "--rpc", paramLabel = "RPC", description = "Filter by RPC, for example DrainPeer.")
                     @Nullable
                     String rpc,
             @Option(
@@ -71,7 +68,7 @@ public final class ApprovalsCommand {
                 flags);
     }
 
-    @Command(name = "get", aliases = "show", description = "Shows one approval request, with the full change.")
+    @Command(name = "get", description = "Shows one approval request, with the full change.")
     int show(@Parameters(paramLabel = "ID", description = ID_HELP) String id) {
         return mesh.show(
                 PolicyServiceGrpc.getGetApprovalMethod(),

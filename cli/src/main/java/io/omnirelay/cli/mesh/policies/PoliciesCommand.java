@@ -41,7 +41,7 @@ public final class PoliciesCommand {
     int list(
             @Mixin ListFlags flags,
             @Option(
-                            names = {"--rpc", "--verb"},
+                            names = "--rpc",
                             paramLabel = "RPC",
                             description = "Only policies that apply to this RPC, for example DrainPeer.")
                     @Nullable

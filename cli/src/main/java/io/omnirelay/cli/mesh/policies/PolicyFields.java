@@ -22,7 +22,7 @@ final class PolicyFields {
     String file;
 
     @Option(
-            names = {"--rpc", "--verb"},
+            names = "--rpc",
             paramLabel = "RPC",
             split = ",",
             description =

@@ -288,7 +288,6 @@ public final class RebalanceCommand {
 
     @Command(
             name = "get",
-            aliases = "show",
             description = "Shows a plan: its moves with their reasons, and what each node has before and after.")
     int show(
             @Parameters(paramLabel = "PLAN", description = "The plan's id, or a namespace for its newest plan.")

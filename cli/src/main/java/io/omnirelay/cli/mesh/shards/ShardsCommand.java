@@ -281,7 +281,6 @@ public final class ShardsCommand {
 
     @Command(
             name = "put",
-            aliases = "upsert",
             description = "Creates or replaces a shard. Omitted fields are cleared, except the owner of a shard that"
                     + " workers own.")
     int upsert(

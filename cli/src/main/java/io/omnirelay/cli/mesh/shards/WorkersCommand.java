@@ -140,7 +140,6 @@ public final class WorkersCommand {
 
     @Command(
             name = "create",
-            aliases = "register",
             description = "Registers a worker, so that the registry assigns shards to it.",
             footer = {"", "The worker must keep its lease alive: omnirelay mesh leaders renew LEASE."})
     int register(
@@ -199,7 +198,6 @@ public final class WorkersCommand {
 
     @Command(
             name = "delete",
-            aliases = "remove",
             description = {
                 "Removes a worker and revokes its lease. Other workers can claim its shards immediately,",
                 "so make sure that its process has stopped working on them."

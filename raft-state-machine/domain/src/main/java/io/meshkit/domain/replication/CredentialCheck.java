@@ -135,7 +135,7 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
     private PreflightCheck warning(String finding) {
         String remedy = areCredentialsShared()
                 ? "Tokens from an access file are not shared. To replace them, run:"
-                        + " omnirelay mesh access tokens issue PRINCIPAL"
+                        + " omnirelay mesh access tokens create PRINCIPAL"
                 : "Issue credentials in " + target + ", or share them between all regions while the primary is running:"
                         + " omnirelay mesh replication share-credentials";
         return passedCheck(finding).setWarning(true).setHint(remedy).build();
