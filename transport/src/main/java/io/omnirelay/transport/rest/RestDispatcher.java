@@ -60,18 +60,6 @@ public final class RestDispatcher implements ExchangeHandler {
     private final AtomicLong suggestionSecond = new AtomicLong();
     private final AtomicLong suggestionCount = new AtomicLong();
 
-    /** @deprecated use the constructor that takes a {@link Cors} policy; this one allows no cross-origin requests */
-    @Deprecated
-    public RestDispatcher(
-            Collection<ServerServiceDefinition> services,
-            List<Route> plainRoutes,
-            TransportLimits limits,
-            InFlight inFlight,
-            TransportEvents events,
-            Executor executor) {
-        this(services, plainRoutes, limits, inFlight, Cors.NONE, events, executor);
-    }
-
     /**
      * Creates a dispatcher.
      *

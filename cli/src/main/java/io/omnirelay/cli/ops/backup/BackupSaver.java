@@ -71,8 +71,6 @@ public final class BackupSaver {
     /** Writes a full backup, including all retained audit entries. */
     public BackupFile toFile(Path file) {
         Path target = OutputFile.resolveLinks(file);
-        // Delete temporary files that a killed save left behind.
-        UnlockedLeftovers.removeBeside(target);
         try (PendingFile pendingFile = PendingFile.forTarget(target)) {
             writeFull(pendingFile, file.toString(), Start.ofSingleBackup());
             publish(pendingFile, target);
@@ -90,9 +88,7 @@ public final class BackupSaver {
         BackupFolder folder = BackupFolder.scanDirectory(directory);
         folder.readErrors().forEach(problem -> warn(problem.detail().getMessage()));
         String name = "the new backup in " + directory.toAbsolutePath();
-        Path resolvedDirectory = OutputFile.resolveLinks(directory);
-        UnlockedLeftovers.removeIn(resolvedDirectory);
-        try (PendingFile pendingFile = new PendingFile(resolvedDirectory, "backup")) {
+        try (PendingFile pendingFile = new PendingFile(OutputFile.resolveLinks(directory), "backup")) {
             Path target =
                     BackupFolder.pathForNewFile(directory, writeNext(folder, pendingFile, name, fullBackupInterval));
             publish(pendingFile, target);
