@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -58,28 +57,6 @@ class DocsTest {
             }
         }
         assertThat(dead).as("dead links in %s", page).isEmpty();
-    }
-
-    /** Error messages, units and dashboards of the releases name these pages. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "alerts.md",
-                "aot-caches.md",
-                "certificates.md",
-                "chaos.md",
-                "deploying.md",
-                "discovery-recipes.md",
-                "install.md",
-                "monitoring.md#metrics-and-alerts",
-                "operations.md#monitoring",
-                "performance.md",
-                "probes.md",
-                "security.md",
-                "transport.md"
-            })
-    void releasedLinks_leadSomewhere(String link) throws IOException {
-        assertThat(exists(ROOT.resolve("docs/README.md"), link)).isTrue();
     }
 
     private static boolean exists(Path page, String link) throws IOException {

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Rebuilds the CA keys and trust files of a quorum (registry cluster) for {@code quorum recover} (ADR-0044). A quorum
+ * Rebuilds the CA keys and trust files of a quorum (registry cluster) for {@code quorum recover} (ADR-0037). A quorum
  * has four CAs: for clients, workloads, joining members and the first members. The keys of the workload CA and the
  * member CA are also stored on the nodes ({@code isOnNodes()}), which issue certificates with them.
  *

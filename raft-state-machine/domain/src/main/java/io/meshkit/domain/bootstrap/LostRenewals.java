@@ -30,7 +30,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Supports disaster recovery of workload certificates (ADR-0044). A quorum that is recovered from an older copy of the
+ * Supports disaster recovery of workload certificates (ADR-0037). A quorum that is recovered from an older copy of the
  * state has no record of the certificates that were renewed after that copy was made. This class lets it accept them.
  *
  * <p>The signature of the workload CA is not enough, because its key may have been stolen. The serial number of a
