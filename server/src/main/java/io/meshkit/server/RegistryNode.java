@@ -58,9 +58,7 @@ import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -198,7 +196,7 @@ final class RegistryNode implements AutoCloseable {
                         memberLinks.memberClients(),
                         reloader,
                         fatalHandler,
-                        () -> raftMetrics(replica)));
+                        replica::metrics));
         shutdownStack.add("leadership", () -> transferLeadership(nodeServices));
         shutdownStack.add("readiness", nodeServices.readiness()::drain);
         startSequence.complete(node.metrics());
@@ -311,12 +309,6 @@ final class RegistryNode implements AutoCloseable {
                                 renewals,
                                 memberLinks.calls(),
                                 node.clock()));
-    }
-
-    private static Map<String, Number> raftMetrics(RatisReplica replica) {
-        Map<String, Number> prefixedMetrics = new TreeMap<>();
-        replica.metrics().forEach((name, value) -> prefixedMetrics.put("meshkit_raft_" + name, value));
-        return prefixedMetrics;
     }
 
     /** Transfers the Raft leadership, so that a planned stop does not cost an election timeout. */

@@ -186,7 +186,7 @@ class RestTest {
                         .contains("meshkit_raft_role{role=\"leader\"} 1")
                         .containsPattern("meshkit_raft_applied_index \\d")
                         .containsPattern("omnirelay_requests_total\\{method=\"meshkit.v1.PeerService/ListPeers\"")
-                        .contains("meshkit_raft_replica_read_rounds"));
+                        .contains("meshkit_raft_read_rounds_total"));
     }
 
     @ParameterizedTest

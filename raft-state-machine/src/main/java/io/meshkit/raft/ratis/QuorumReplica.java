@@ -512,8 +512,6 @@ public final class QuorumReplica implements RatisReplica {
         metrics.put("replica.handovers", core.diskMonitor().handovers());
         metrics.put("replica.links", core.broadcaster().linksInUse());
         metrics.put("replica.troubled", problemDescription().isPresent() ? 1 : 0);
-        metrics.put("replica.applied_index", core.progress().applied().index());
-        metrics.put("replica.snapshot_index", core.progress().snapshot().index());
         return metrics;
     }
 

@@ -12,7 +12,6 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Counting;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Gauge;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Sampling;
-import org.apache.ratis.thirdparty.com.codahale.metrics.Snapshot;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
 /**
@@ -25,8 +24,8 @@ final class RatisMetrics {
     private RatisMetrics() {}
 
     /**
-     * Returns the member's metrics, sorted by their names {@code <component>.<metric>}. A timer yields three values,
-     * with the suffixes {@code .count}, {@code .mean_ms} and {@code .p99_ms}.
+     * Returns the member's metrics, sorted by their names {@code <component>.<metric>}. A timer yields two values,
+     * with the suffixes {@code .count} and {@code .p99_ms}.
      */
     static Map<String, Number> collect(NodeId member, RaftGroupId group) {
         Map<String, Number> metrics = new TreeMap<>();
@@ -55,9 +54,7 @@ final class RatisMetrics {
         switch (metric) {
             case Timer timer -> {
                 metrics.put(name + ".count", timer.getCount());
-                Snapshot snapshot = timer.getSnapshot();
-                metrics.put(name + ".mean_ms", snapshot.getMean() / NANOS_PER_MS);
-                metrics.put(name + ".p99_ms", snapshot.get99thPercentile() / NANOS_PER_MS);
+                metrics.put(name + ".p99_ms", timer.getSnapshot().get99thPercentile() / NANOS_PER_MS);
             }
             case Gauge<?> gauge -> {
                 if (gauge.getValue() instanceof Number number) {

@@ -268,7 +268,7 @@ class RatisReplicaTest {
         quorum.put("a");
         RatisReplica leader = quorum.leader();
         assertThat(leader.metrics())
-                .containsKeys("replica.applied_index", "replica.read_rounds")
+                .containsKeys("replica.proposals_queued", "replica.read_rounds")
                 .anySatisfy((name, value) -> assertThat(name).contains("log_worker"))
                 .noneSatisfy((name, value) -> assertThat(name).contains("@"));
     }

@@ -49,7 +49,6 @@ public final class Settings {
                     StorageSettings.ALL,
                     JournalSettings.ALL,
                     LogSettings.ALL,
-                    MetricsSettings.ALL,
                     TracingSettings.ALL,
                     AdmissionSettings.ALL,
                     DenialSettings.ALL,

@@ -4,7 +4,6 @@ import static io.meshkit.server.observe.MetricFamily.counter;
 import static io.meshkit.server.observe.MetricFamily.gauge;
 import static io.meshkit.server.observe.MetricFamily.histogram;
 
-import io.meshkit.server.observe.MetricFamily.Type;
 import java.util.List;
 
 /**
@@ -12,8 +11,6 @@ import java.util.List;
  * control, authentication, TLS, connections and the transport policy.
  */
 final class CallFamilies {
-    private static final double DAY_SECONDS = 86_400;
-
     private CallFamilies() {}
 
     static final List<MetricFamily> ALL = List.of(
@@ -106,11 +103,7 @@ final class CallFamilies {
             gauge(
                             "omnirelay_policy_exception_expiry_seconds",
                             "Time until the next transport policy exception for an endpoint or category expires.")
-                    .withLabels("target")
-                    .withFormerName(
-                            "omnirelay_policy_exception_days",
-                            Type.GAUGE,
-                            seconds -> Math.floor(seconds / DAY_SECONDS)),
+                    .withLabels("target"),
             counter("omnirelay_policy_evaluations_total", "Evaluations of the transport policy."),
             counter(
                     "omnirelay_policy_live_ignored_total",

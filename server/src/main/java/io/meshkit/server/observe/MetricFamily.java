@@ -2,8 +2,6 @@ package io.meshkit.server.observe;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.function.DoubleUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The declaration of a Prometheus metric family, that is, of all series with one name.
@@ -11,18 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param name ends with its unit, and for a counter with {@code _total}
  * @param help the HELP text
  * @param labels the label names, whose values come from bounded sets
- * @param former the family's name and form in an earlier release, or null if it was not renamed
  * @param ratisMetric the name of the metric or timer in Ratis (the Raft library) that supplies the values. A {@code *}
  *     in it matches a member id, which becomes the label's value. Empty if the values come from the node's own metric
  *     registry
  */
-public record MetricFamily(
-        String name,
-        Type type,
-        String help,
-        List<String> labels,
-        @Nullable Former former,
-        String ratisMetric) {
+public record MetricFamily(String name, Type type, String help, List<String> labels, String ratisMetric) {
     private static final List<String> UNITS = List.of("seconds", "bytes", "ratio");
 
     /** The Prometheus metric type. */
@@ -38,43 +29,32 @@ public record MetricFamily(
         }
     }
 
-    /**
-     * A renamed family's old form.
-     *
-     * @param value converts the current value to the old unit
-     */
-    public record Former(String name, Type type, DoubleUnaryOperator value) {}
-
     public MetricFamily {
         labels = List.copyOf(labels);
     }
 
     static MetricFamily counter(String name, String help) {
-        return new MetricFamily(name, Type.COUNTER, help, List.of(), null, "");
+        return new MetricFamily(name, Type.COUNTER, help, List.of(), "");
     }
 
     static MetricFamily gauge(String name, String help) {
-        return new MetricFamily(name, Type.GAUGE, help, List.of(), null, "");
+        return new MetricFamily(name, Type.GAUGE, help, List.of(), "");
     }
 
     static MetricFamily histogram(String name, String help) {
-        return new MetricFamily(name, Type.HISTOGRAM, help, List.of(), null, "");
+        return new MetricFamily(name, Type.HISTOGRAM, help, List.of(), "");
     }
 
     static MetricFamily summary(String name, String help) {
-        return new MetricFamily(name, Type.SUMMARY, help, List.of(), null, "");
+        return new MetricFamily(name, Type.SUMMARY, help, List.of(), "");
     }
 
     MetricFamily withLabels(String... names) {
-        return new MetricFamily(name, type, help, List.of(names), former, ratisMetric);
-    }
-
-    MetricFamily withFormerName(String formerName, Type formerType, DoubleUnaryOperator value) {
-        return new MetricFamily(name, type, help, labels, new Former(formerName, formerType, value), ratisMetric);
+        return new MetricFamily(name, type, help, List.of(names), ratisMetric);
     }
 
     MetricFamily fromRatis(String ratisName) {
-        return new MetricFamily(name, type, help, labels, former, ratisName);
+        return new MetricFamily(name, type, help, labels, ratisName);
     }
 
     /** Returns the unit in the name, or an empty string for a plain count. */

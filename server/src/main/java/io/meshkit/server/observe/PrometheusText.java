@@ -4,14 +4,11 @@ import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
-import io.meshkit.server.observe.MetricFamily.Former;
 import io.meshkit.server.observe.MetricFamily.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.DoubleUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Renders a metric registry in Prometheus's text format 0.0.4, with the types and help texts of {@link MetricFamilies}.
@@ -32,9 +29,8 @@ public final class PrometheusText {
      * Renders all metrics.
      *
      * @param ratisValues the current values of the metrics of Ratis, the Raft library
-     * @param includeFormerNames whether to also export renamed metrics under their old names
      */
-    public static String render(MetricRegistry registry, Map<String, Number> ratisValues, boolean includeFormerNames) {
+    public static String render(MetricRegistry registry, Map<String, Number> ratisValues) {
         Map<String, List<Series>> byName = new TreeMap<>();
         new TreeMap<>(registry.getMetrics()).forEach((series, metric) -> {
             int brace = series.indexOf('{');
@@ -43,45 +39,21 @@ public final class PrometheusText {
             byName.computeIfAbsent(name, n -> new ArrayList<>()).add(new Series(labels, metric));
         });
         PrometheusText text = new PrometheusText();
-        byName.forEach((name, series) -> text.writeFamily(name, series, includeFormerNames));
-        RatisMetrics ratisMetrics = new RatisMetrics(ratisValues);
-        ratisMetrics.forEach(text::writeRatisFamily);
-        if (includeFormerNames) {
-            ratisMetrics.forEachOldName((name, help, value) -> {
-                text.writeHeader(name, Type.GAUGE, help);
-                text.writeSample(name, "", value);
-            });
-        }
+        byName.forEach(text::writeFamily);
+        new RatisMetrics(ratisValues).forEach(text::writeRatisFamily);
         return text.out.toString();
     }
 
-    private void writeFamily(String name, List<Series> series, boolean includeFormerNames) {
+    private void writeFamily(String name, List<Series> series) {
         MetricFamily family = MetricFamilies.find(name);
         Type type = family == null ? inferType(series.getFirst().metric()) : family.type();
         writeHeader(name, type, family == null ? "" : family.help());
-        series.forEach(s -> writeSeries(name, s, value -> value));
-        // A renamed metric's former name and type, and the conversion of its values to the former unit.
-        Former former = family == null ? null : family.former();
-        if (includeFormerNames && former != null) {
-            writeHeader(former.name(), former.type(), formerNameHelp(name));
-            series.forEach(s -> writeSeries(former.name(), s, former.value()));
-        }
+        series.forEach(s -> writeSeries(name, s));
     }
 
     private void writeRatisFamily(MetricFamily family, List<RatisMetrics.Sample> samples) {
         writeHeader(family.name(), family.type(), family.help());
         samples.forEach(sample -> writeSample(family.name() + sample.suffix(), sample.labels(), sample.value()));
-    }
-
-    /**
-     * Returns the help text of an old name.
-     *
-     * @param successor the new name, or null if there is none
-     */
-    static String formerNameHelp(@Nullable String successor) {
-        return successor == null
-                ? "Apache Ratis metric without a meshkit_ equivalent; exported while metrics.former-names is true."
-                : "Former name of " + successor + ".";
     }
 
     private void writeHeader(String name, Type type, String help) {
@@ -99,31 +71,30 @@ public final class PrometheusText {
         };
     }
 
-    private void writeSeries(String name, Series series, DoubleUnaryOperator convertUnit) {
+    private void writeSeries(String name, Series series) {
         switch (series.metric()) {
-            case Buckets buckets -> writeHistogram(name, series.labels(), buckets, convertUnit);
+            case Buckets buckets -> writeHistogram(name, series.labels(), buckets);
             case Gauge<?> gauge -> {
                 if (gauge.getValue() instanceof Number number) {
-                    writeSample(name, series.labels(), convertUnit.applyAsDouble(number.doubleValue()));
+                    writeSample(name, series.labels(), number.doubleValue());
                 }
             }
-            case Counting counting ->
-                writeSample(name, series.labels(), convertUnit.applyAsDouble(counting.getCount()));
+            case Counting counting -> writeSample(name, series.labels(), counting.getCount());
             default -> throw new IllegalArgumentException(name + " has an unsupported metric type");
         }
     }
 
-    private void writeHistogram(String name, String labels, Buckets buckets, DoubleUnaryOperator convertUnit) {
+    private void writeHistogram(String name, String labels, Buckets buckets) {
         long cumulative = 0;
         for (int i = 0; i < buckets.boundCount(); i++) {
             cumulative += buckets.count(i);
-            String bound = formatNumber(convertUnit.applyAsDouble(buckets.bound(i)));
+            String bound = formatNumber(buckets.bound(i));
             writeSample(name + "_bucket", appendLabel(labels, "le=\"" + bound + "\""), cumulative);
         }
         // The extra last bucket counts the values above the highest bound.
         cumulative += buckets.count(buckets.boundCount());
         writeSample(name + "_bucket", appendLabel(labels, "le=\"+Inf\""), cumulative);
-        writeSample(name + "_sum", labels, convertUnit.applyAsDouble(buckets.sum()));
+        writeSample(name + "_sum", labels, buckets.sum());
         writeSample(name + "_count", labels, cumulative);
     }
 

@@ -4,13 +4,11 @@ import static io.meshkit.server.observe.MetricFamily.counter;
 import static io.meshkit.server.observe.MetricFamily.gauge;
 import static io.meshkit.server.observe.MetricFamily.summary;
 
-import io.meshkit.server.observe.MetricFamily.Type;
 import java.util.List;
 
 /**
  * Declares the Prometheus metrics about Raft: elections, the log, snapshots and replication to followers. Those with
- * {@code fromRatis} take their values from the named metric of the Raft layer (Apache Ratis), and
- * {@code withFormerName} gives the name under which an earlier release exported a metric.
+ * {@code fromRatis} take their values from the named metric of the Raft layer (Apache Ratis).
  *
  * <p>In the help texts, a link is a direct replication connection that bypasses gRPC, and a checkpoint is a copy of the
  * store that serves as a Raft snapshot.
@@ -57,8 +55,7 @@ final class RaftFamilies {
                             "meshkit_raft_read_rounds_total",
                             "Rounds in which the node has confirmed its leadership for reads.")
                     .fromRatis("replica.read_rounds"),
-            counter("meshkit_follower_read_rounds_total", "Read index requests that the node has sent to the leader.")
-                    .withFormerName("meshkit_follower_read_rounds", Type.GAUGE, rounds -> rounds),
+            counter("meshkit_follower_read_rounds_total", "Read index requests that the node has sent to the leader."),
             counter("meshkit_raft_elections_total", "Elections that the node has started.")
                     .fromRatis("leader_election.electionCount"),
             counter("meshkit_raft_election_timeouts_total", "Election timeouts on this node.")

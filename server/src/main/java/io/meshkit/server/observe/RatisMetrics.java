@@ -1,7 +1,6 @@
 package io.meshkit.server.observe;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,13 +11,9 @@ import java.util.regex.Pattern;
 /**
  * Translates a snapshot of Apache Ratis's metrics into the node's Prometheus families. It maps Ratis's names, moves the
  * member ids in them into labels, and converts milliseconds to seconds. Ratis's timers provide quantiles instead of
- * buckets, so they become summaries. Each metric is also available under its old name, which is the untranslated one
- * that earlier releases exported.
+ * buckets, so they become summaries. Metrics that no family names are not exported.
  */
 final class RatisMetrics {
-    /** The prefix of the metric names in the input. */
-    static final String PREFIX = "meshkit_raft_";
-
     private static final double SECONDS_PER_MS = 1e-3;
 
     private static final List<Source> SOURCES = MetricFamilies.ALL.stream()
@@ -28,8 +23,6 @@ final class RatisMetrics {
 
     private final Map<MetricFamily, List<Sample>> samples =
             new TreeMap<>((a, b) -> a.name().compareTo(b.name()));
-    private final Map<String, String> newNamesByOldName = new HashMap<>();
-    private final Map<String, Number> ratisValues;
 
     /**
      * One value of a family.
@@ -38,33 +31,25 @@ final class RatisMetrics {
      */
     record Sample(String suffix, String labels, double value) {}
 
-    /** Receives a metric under its old name. */
-    @FunctionalInterface
-    interface OldNameConsumer {
-        void accept(String name, String help, double value);
-    }
-
     /** A family, and the pattern of the Ratis metrics that supply it. */
     private record Source(MetricFamily family, Pattern names) {
         static Source of(MetricFamily family) {
             // Match the name literally, except that * becomes a group that captures the member id.
-            String nameRegex = Pattern.quote(PREFIX + family.ratisMetric()).replace("*", "\\E(.+)\\Q");
+            String nameRegex = Pattern.quote(family.ratisMetric()).replace("*", "\\E(.+)\\Q");
             return new Source(
                     family,
                     Pattern.compile(
                             family.type() == MetricFamily.Type.SUMMARY
-                                    ? nameRegex + "\\.(?:count|mean_ms|p99_ms)"
+                                    ? nameRegex + "\\.(?:count|p99_ms)"
                                     : nameRegex));
         }
     }
 
     RatisMetrics(Map<String, Number> ratisValues) {
-        this.ratisValues = new TreeMap<>(ratisValues);
-        this.ratisValues.forEach((name, value) -> {
+        new TreeMap<>(ratisValues).forEach((name, value) -> {
             for (Source source : SOURCES) {
                 Matcher matcher = source.names().matcher(name);
                 if (matcher.matches()) {
-                    newNamesByOldName.put(name, source.family().name());
                     add(source.family(), matcher, name, value.doubleValue());
                 }
             }
@@ -87,13 +72,5 @@ final class RatisMetrics {
 
     void forEach(BiConsumer<MetricFamily, List<Sample>> consumer) {
         samples.forEach(consumer);
-    }
-
-    /** Emits every Ratis metric under its old, untranslated name. */
-    void forEachOldName(OldNameConsumer consumer) {
-        ratisValues.forEach((name, value) -> consumer.accept(
-                name.replaceAll("[^A-Za-z0-9_:]", "_"),
-                PrometheusText.formerNameHelp(newNamesByOldName.get(name)),
-                value.doubleValue()));
     }
 }

@@ -4,7 +4,6 @@ import static io.meshkit.server.observe.MetricFamily.counter;
 import static io.meshkit.server.observe.MetricFamily.gauge;
 import static io.meshkit.server.observe.MetricFamily.histogram;
 
-import io.meshkit.server.observe.MetricFamily.Type;
 import java.util.List;
 
 /**
@@ -97,12 +96,8 @@ final class StateFamilies {
                     "Clusters without a healthy peer whose automatic failover is blocked (leader only)."),
             counter("mesh_leadership_transitions_total", "Leader changes in clients' elections, over all scopes."),
             histogram(
-                            "mesh_leadership_election_duration_seconds",
-                            "Time that an election scope had no leader before a client was elected.")
-                    .withFormerName(
-                            "mesh_leadership_election_duration_ms",
-                            Type.HISTOGRAM,
-                            seconds -> Math.rint(seconds * 1_000)),
+                    "mesh_leadership_election_duration_seconds",
+                    "Time that an election scope had no leader before a client was elected."),
             counter(
                     "mesh_leadership_split_brain_total",
                     "Guarded mutations refused because their sender was no longer the leader of its scope."),

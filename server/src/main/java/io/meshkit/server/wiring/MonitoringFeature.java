@@ -29,7 +29,7 @@ record MonitoringFeature(Supplier<Map<String, Number>> replicaMetrics) {
         HttpRoutes routes = new HttpRoutes(
                 nodeServices.readiness(),
                 nodeServices.status(),
-                () -> PrometheusText.render(node.metrics(), replicaMetrics.get(), config.formerMetricNames()),
+                () -> PrometheusText.render(node.metrics(), replicaMetrics.get()),
                 new OpenApiDocument(node.version()));
         context.routes.addAll(routes.all());
         context.routes.addAll(ConsoleFiles.routes());

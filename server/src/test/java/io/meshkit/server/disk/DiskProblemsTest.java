@@ -30,12 +30,12 @@ final class DiskProblemsTest {
         nowMs += DiskProblems.EXPIRY_MS - 1;
 
         assertThat(problems.current()).containsExactly(CORRUPTION);
-        assertThat(PrometheusText.render(metrics, Map.of(), false)).contains(SERIES + " 1\n");
+        assertThat(PrometheusText.render(metrics, Map.of())).contains(SERIES + " 1\n");
 
         nowMs++;
 
         assertThat(problems.current()).isEmpty();
-        assertThat(PrometheusText.render(metrics, Map.of(), false)).contains(SERIES + " 0\n");
+        assertThat(PrometheusText.render(metrics, Map.of())).contains(SERIES + " 0\n");
     }
 
     @Test

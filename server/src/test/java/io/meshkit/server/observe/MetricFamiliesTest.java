@@ -2,11 +2,9 @@ package io.meshkit.server.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.server.observe.MetricFamily.Former;
 import io.meshkit.server.observe.MetricFamily.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -36,13 +34,7 @@ class MetricFamiliesTest {
 
     @Test
     void names_areThereOnce() {
-        List<String> names =
-                new ArrayList<>(families().stream().map(MetricFamily::name).toList());
-        families().stream()
-                .map(MetricFamily::former)
-                .filter(former -> former != null)
-                .forEach(former -> names.add(former.name()));
-        assertThat(names).doesNotHaveDuplicates();
+        assertThat(families()).extracting(MetricFamily::name).doesNotHaveDuplicates();
     }
 
     @Test
@@ -76,9 +68,6 @@ class MetricFamiliesTest {
                 - A histogram has buckets, which can be added up over nodes. A summary has only the quantile 0.99 and a count: the Raft
                   library computes it.
 
-                With `metrics.former-names` (the default), each is also there under its former name, for dashboards that use it. `*` stands for
-                the id of a member, or for the parts of a timer. Other numbers of the Raft library have only their former names.
-
                 """
                 + section("Raft", RaftFamilies.ALL)
                 + section("Records, disk, leases, shards and watches", StateFamilies.ALL)
@@ -89,25 +78,13 @@ class MetricFamiliesTest {
     }
 
     private static String section(String title, List<MetricFamily> families) {
-        return "## " + title + "\n| metric | type | labels | meaning | former name |\n|---|---|---|---|---|\n"
+        return "## " + title + "\n| metric | type | labels | meaning |\n|---|---|---|---|\n"
                 + families.stream().map(MetricFamiliesTest::row).collect(Collectors.joining())
                 + (families == CallFamilies.ALL ? "" : "\n");
     }
 
     private static String row(MetricFamily family) {
         return "| `" + family.name() + "` | " + family.type().label() + " | " + String.join(", ", family.labels())
-                + " | " + family.help() + " | " + former(family) + " |\n";
-    }
-
-    private static String former(MetricFamily family) {
-        Former former = family.former();
-        if (former != null) {
-            return "`" + former.name() + "`";
-        }
-        if (family.ratisMetric().isEmpty()) {
-            return "";
-        }
-        return "`" + RatisMetrics.PREFIX + family.ratisMetric().replaceAll("[^A-Za-z0-9_*]", "_")
-                + (family.type() == Type.SUMMARY ? "_*" : "") + "`";
+                + " | " + family.help() + " |\n";
     }
 }

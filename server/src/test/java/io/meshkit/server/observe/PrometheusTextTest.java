@@ -11,7 +11,7 @@ class PrometheusTextTest {
     private final MetricRegistry registry = new MetricRegistry();
 
     private String text(Map<String, Number> ratis) {
-        return PrometheusText.render(registry, ratis, false);
+        return PrometheusText.render(registry, ratis);
     }
 
     @Test
@@ -56,10 +56,9 @@ class PrometheusTextTest {
     @Test
     void of_ratisTimer_isASummaryInSecondsWithItsMemberAsALabel() {
         Map<String, Number> ratis = Map.of(
-                "meshkit_raft_log_appender.node-2_latency.count", 7,
-                "meshkit_raft_log_appender.node-2_latency.mean_ms", 3,
-                "meshkit_raft_log_appender.node-2_latency.p99_ms", 250,
-                "meshkit_raft_log_appender.node-2_latency_heartbeat.count", 9);
+                "log_appender.node-2_latency.count", 7,
+                "log_appender.node-2_latency.p99_ms", 250,
+                "log_appender.node-2_latency_heartbeat.count", 9);
 
         assertThat(text(ratis)).endsWith("""
                 # TYPE meshkit_raft_follower_append_duration_seconds summary
@@ -69,25 +68,10 @@ class PrometheusTextTest {
     }
 
     @Test
-    void of_formerNames_standBesideTheNewOnes() {
-        registry.register("mesh_leadership_election_duration_seconds", Buckets.elections())
-                .record(2_500);
-        Map<String, Number> ratis =
-                Map.of("meshkit_raft_replica.early_elections", 4, "meshkit_raft_server.retryCacheHitCount", 5);
-
-        assertThat(PrometheusText.render(registry, ratis, true))
-                .contains("mesh_leadership_election_duration_seconds_bucket{le=\"2.5\"} 1\n")
-                .contains("# TYPE mesh_leadership_election_duration_ms histogram\n")
-                .contains("mesh_leadership_election_duration_ms_bucket{le=\"1000\"} 0\n")
-                .contains("mesh_leadership_election_duration_ms_bucket{le=\"2500\"} 1\n")
-                .contains("mesh_leadership_election_duration_ms_sum 2500\n")
-                .contains("meshkit_raft_early_elections_total 4\n")
-                .contains("# HELP meshkit_raft_replica_early_elections Former name of"
-                        + " meshkit_raft_early_elections_total.\n"
-                        + "# TYPE meshkit_raft_replica_early_elections gauge\n"
-                        + "meshkit_raft_replica_early_elections 4\n")
-                .contains("\nmeshkit_raft_server_retryCacheHitCount 5\n");
-        assertThat(text(ratis)).doesNotContain("_ms", "replica", "retryCache");
+    void of_ratisMetric_isExportedOnlyIfAFamilyNamesIt() {
+        assertThat(text(Map.of("replica.early_elections", 4, "server.retryCacheHitCount", 5)))
+                .contains("\nmeshkit_raft_early_elections_total 4\n")
+                .doesNotContain("replica", "retryCache");
     }
 
     @Test

@@ -28,7 +28,7 @@ class PolicyMetricsTest {
     private final PolicyMetrics metrics = new PolicyMetrics(registry, now::get);
 
     private String text() {
-        return PrometheusText.render(registry, Map.of(), true);
+        return PrometheusText.render(registry, Map.of());
     }
 
     private static Deviation exception(String endpoint, String expires) {
@@ -57,7 +57,7 @@ class PolicyMetricsTest {
                 List.of(), List.of(), List.of(exception(PeerServiceGrpc.SERVICE_NAME, "2026-06-11T00:00:00Z")));
         metrics.recordEvaluation(HostPolicy.evaluate(document, true, NOW).evaluation());
 
-        String days = "omnirelay_policy_exception_days{target=\"meshkit.v1.PeerService\"} ";
+        String expiry = "omnirelay_policy_exception_expiry_seconds{target=\"meshkit.v1.PeerService\"} ";
         assertThat(text())
                 .contains("omnirelay_policy_violations 0\n")
                 .contains("omnirelay_policy_warnings 1\n")
@@ -65,14 +65,13 @@ class PolicyMetricsTest {
                 .contains("omnirelay_policy_evaluations_total 1\n")
                 .contains(
                         "omnirelay_policy_endpoints " + PolicyEndpoints.of(true).size() + "\n")
-                .contains("omnirelay_policy_exception_expiry_seconds{target=\"meshkit.v1.PeerService\"} 864000\n")
-                .contains(days + "10\n");
+                .contains(expiry + "864000\n");
         now.addAndGet(86_400_000L * 11);
-        assertThat(text()).contains(days + "-1\n");
+        assertThat(text()).contains(expiry + "-86400\n");
 
         metrics.recordEvaluation(
                 HostPolicy.evaluate(PolicyDocument.EMPTY, true, NOW).evaluation());
-        assertThat(text()).doesNotContain("omnirelay_policy_exception_days{", "omnirelay_policy_exception_expiry");
+        assertThat(text()).doesNotContain("omnirelay_policy_exception_expiry");
     }
 
     @Test
