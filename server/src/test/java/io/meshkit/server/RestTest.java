@@ -181,11 +181,11 @@ class RestTest {
                 .untilAsserted(() -> assertThat(
                                 rest.call(READER_TOKEN, "GET", "/metrics", "").body())
                         .containsPattern(
-                                "meshkit_requests_total\\{verb=\"ListPeers\",code=\"OK\",transport=\"http2\"} [1-9]")
+                                "meshkit_requests_total\\{code=\"OK\",transport=\"http2\",verb=\"ListPeers\"} [1-9]")
                         .containsPattern("meshkit_request_duration_seconds_count\\{verb=\"ListPeers\"} [1-9]")
                         .contains("meshkit_raft_role{role=\"leader\"} 1")
                         .containsPattern("meshkit_raft_applied_index \\d")
-                        .containsPattern("omnirelay_requests_total\\{method=\"meshkit.v1.PeerService/ListPeers\"")
+                        .containsPattern("omnirelay_requests_total\\{.*method=\"meshkit.v1.PeerService/ListPeers\"")
                         .contains("meshkit_raft_read_rounds_total"));
     }
 

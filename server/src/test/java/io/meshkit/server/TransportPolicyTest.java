@@ -132,8 +132,8 @@ class TransportPolicyTest {
                         .body())
                 .contains("\"reason\":\"quic_blocked\"");
         assertThat(admin("GET", "/metrics", "").body())
-                .contains("omnirelay_downgrades_total{reason=\"quic_blocked\"} 1\n")
-                .contains("omnirelay_policy_violations 0\n");
+                .contains("omnirelay_downgrades_total{reason=\"quic_blocked\"} 1.0\n")
+                .contains("omnirelay_policy_violations 0.0\n");
     }
 
     @Test
@@ -171,7 +171,7 @@ class TransportPolicyTest {
             TestQuorum.as(ADMIN_TOKEN, PeerServiceGrpc.newBlockingStub(quorum.channel("node-1")))
                     .listPeers(ListPeersRequest.getDefaultInstance());
             assertThat(admin("GET", "/metrics", "").body())
-                    .contains("omnirelay_policy_refused_total{endpoint=\"meshkit.v1.PeerService\"");
+                    .containsPattern("omnirelay_policy_refused_total\\{.*endpoint=\"meshkit.v1.PeerService\"");
         } finally {
             TestQuorum.as(ADMIN_TOKEN, ConfigServiceGrpc.newBlockingStub(quorum.channel("node-1")))
                     .deleteConfig(DeleteConfigRequest.newBuilder()

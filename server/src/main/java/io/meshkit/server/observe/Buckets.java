@@ -1,6 +1,9 @@
 package io.meshkit.server.observe;
 
 import com.codahale.metrics.Metric;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -80,20 +83,16 @@ public final class Buckets implements Metric {
         sum.add(value);
     }
 
-    int boundCount() {
-        return bounds.length;
-    }
-
-    double bound(int i) {
-        return bounds[i] * exportScale;
-    }
-
-    /** Returns the non-cumulative count of bucket {@code i}. The last bucket holds the values above all bounds. */
-    long count(int i) {
-        return counts[i].sum();
-    }
-
-    double sum() {
-        return sum.sum() * exportScale;
+    HistogramDataPointSnapshot snapshot(Labels labels) {
+        ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
+        for (int i = 0; i < bounds.length; i++) {
+            buckets.bucket(bounds[i] * exportScale, counts[i].sum());
+        }
+        buckets.bucket(Double.POSITIVE_INFINITY, counts[bounds.length].sum());
+        return HistogramDataPointSnapshot.builder()
+                .labels(labels)
+                .classicHistogramBuckets(buckets.build())
+                .sum(sum.sum() * exportScale)
+                .build();
     }
 }

@@ -9,6 +9,7 @@ import io.omnirelay.transport.Route;
 import io.omnirelay.transport.Route.Response;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
@@ -81,6 +82,7 @@ public final class HttpRoutes {
     }
 
     private Response metrics() {
-        return new Response(200, PrometheusText.CONTENT_TYPE, metrics.get().getBytes(StandardCharsets.UTF_8));
+        return new Response(
+                200, PrometheusTextFormatWriter.CONTENT_TYPE, metrics.get().getBytes(StandardCharsets.UTF_8));
     }
 }

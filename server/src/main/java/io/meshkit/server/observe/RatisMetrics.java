@@ -1,10 +1,18 @@
 package io.meshkit.server.observe;
 
+import io.meshkit.server.observe.MetricFamily.Type;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.Quantile;
+import io.prometheus.metrics.model.snapshots.Quantiles;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,61 +24,48 @@ import java.util.regex.Pattern;
 final class RatisMetrics {
     private static final double SECONDS_PER_MS = 1e-3;
 
-    private static final List<Source> SOURCES = MetricFamilies.ALL.stream()
-            .filter(family -> !family.ratisMetric().isEmpty())
-            .map(Source::of)
-            .toList();
+    private RatisMetrics() {}
 
-    private final Map<MetricFamily, List<Sample>> samples =
-            new TreeMap<>((a, b) -> a.name().compareTo(b.name()));
-
-    /**
-     * One value of a family.
-     *
-     * @param suffix appended to the family's name, such as {@code _count}
-     */
-    record Sample(String suffix, String labels, double value) {}
-
-    /** A family, and the pattern of the Ratis metrics that supply it. */
-    private record Source(MetricFamily family, Pattern names) {
-        static Source of(MetricFamily family) {
-            // Match the name literally, except that * becomes a group that captures the member id.
-            String nameRegex = Pattern.quote(family.ratisMetric()).replace("*", "\\E(.+)\\Q");
-            return new Source(
-                    family,
-                    Pattern.compile(
-                            family.type() == MetricFamily.Type.SUMMARY
-                                    ? nameRegex + "\\.(?:count|p99_ms)"
-                                    : nameRegex));
-        }
+    static List<MetricSnapshot> snapshots(Map<String, Number> ratisValues) {
+        return MetricFamilies.ALL.stream()
+                .filter(family -> !family.ratisMetric().isEmpty())
+                .map(family -> snapshot(family, ratisValues))
+                .toList();
     }
 
-    RatisMetrics(Map<String, Number> ratisValues) {
-        new TreeMap<>(ratisValues).forEach((name, value) -> {
-            for (Source source : SOURCES) {
-                Matcher matcher = source.names().matcher(name);
-                if (matcher.matches()) {
-                    add(source.family(), matcher, name, value.doubleValue());
-                }
+    private static MetricSnapshot snapshot(MetricFamily family, Map<String, Number> ratisValues) {
+        MetricMetadata metadata = new MetricMetadata(family.name(), family.help());
+        double scale = family.unit().equals("seconds") ? SECONDS_PER_MS : 1;
+        if (family.type() != Type.SUMMARY) {
+            return PrometheusExporter.counterOrGauge(metadata, family.type(), select(ratisValues, family, "", scale));
+        }
+        Map<Labels, Double> counts = select(ratisValues, family, ".count", 1);
+        List<SummaryDataPointSnapshot> points = new ArrayList<>();
+        select(ratisValues, family, ".p99_ms", scale)
+                .forEach((labels, p99) -> points.add(SummaryDataPointSnapshot.builder()
+                        .labels(labels)
+                        .quantiles(Quantiles.of(new Quantile(0.99, p99)))
+                        .count(Objects.requireNonNull(counts.get(labels)).longValue())
+                        .build()));
+        return new SummarySnapshot(metadata, points);
+    }
+
+    /** Returns the scaled values whose names are the family's Ratis name followed by the suffix. */
+    private static Map<Labels, Double> select(
+            Map<String, Number> ratisValues, MetricFamily family, String suffix, double scale) {
+        // Match the name literally, except that * becomes a group that captures the member id.
+        Pattern names =
+                Pattern.compile(Pattern.quote(family.ratisMetric() + suffix).replace("*", "\\E(.+)\\Q"));
+        Map<Labels, Double> values = new HashMap<>();
+        ratisValues.forEach((name, value) -> {
+            Matcher matcher = names.matcher(name);
+            if (matcher.matches()) {
+                Labels labels = family.labels().isEmpty()
+                        ? Labels.EMPTY
+                        : Labels.of(family.labels().getFirst(), matcher.group(1));
+                values.put(labels, value.doubleValue() * scale);
             }
         });
-    }
-
-    private void add(MetricFamily family, Matcher matcher, String name, double value) {
-        String labels = family.labels().isEmpty() ? "" : family.labels().getFirst() + "=\"" + matcher.group(1) + "\"";
-        List<Sample> familySamples = samples.computeIfAbsent(family, f -> new ArrayList<>());
-        if (family.type() != MetricFamily.Type.SUMMARY) {
-            // Ratis reports times in milliseconds.
-            familySamples.add(new Sample("", labels, family.unit().equals("seconds") ? value * SECONDS_PER_MS : value));
-        } else if (name.endsWith(".p99_ms")) {
-            familySamples.add(
-                    new Sample("", PrometheusText.appendLabel(labels, "quantile=\"0.99\""), value * SECONDS_PER_MS));
-        } else if (name.endsWith(".count")) {
-            familySamples.add(new Sample("_count", labels, value));
-        }
-    }
-
-    void forEach(BiConsumer<MetricFamily, List<Sample>> consumer) {
-        samples.forEach(consumer);
+        return values;
     }
 }

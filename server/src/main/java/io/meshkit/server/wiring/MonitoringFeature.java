@@ -7,7 +7,7 @@ import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.observe.HttpRoutes;
 import io.meshkit.server.observe.IndexRoute;
 import io.meshkit.server.observe.NodeGauges;
-import io.meshkit.server.observe.PrometheusText;
+import io.meshkit.server.observe.PrometheusExporter;
 import io.meshkit.server.rpc.Contract;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -29,7 +29,7 @@ record MonitoringFeature(Supplier<Map<String, Number>> replicaMetrics) {
         HttpRoutes routes = new HttpRoutes(
                 nodeServices.readiness(),
                 nodeServices.status(),
-                () -> PrometheusText.render(node.metrics(), replicaMetrics.get()),
+                () -> PrometheusExporter.render(node.metrics(), replicaMetrics.get()),
                 new OpenApiDocument(node.version()));
         context.routes.addAll(routes.all());
         context.routes.addAll(ConsoleFiles.routes());

@@ -42,7 +42,8 @@ class CarelessClientIT {
                 String rpc = refusal.episode().method().getName();
                 assertThat(node.get("/metrics")
                                 .lines()
-                                .filter(line -> line.startsWith("meshkit_requests_total{verb=\"" + rpc + "\"")))
+                                .filter(line -> line.startsWith("meshkit_requests_total{")
+                                        && line.contains("verb=\"" + rpc + "\"")))
                         .anyMatch(line -> line.contains(refusal.code().name()));
             }
             for (int round = 0; round < ROUNDS; round++) {

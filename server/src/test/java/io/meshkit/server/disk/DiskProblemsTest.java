@@ -3,7 +3,7 @@ package io.meshkit.server.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
-import io.meshkit.server.observe.PrometheusText;
+import io.meshkit.server.observe.PrometheusExporter;
 import io.meshkit.v1.DiskProblem;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +16,7 @@ final class DiskProblemsTest {
             .setPath("/data/\"a\"/7.sst")
             .build();
     private static final String SERIES =
-            "meshkit_disk_problem{member=\"node-2\",kind=\"corruption\",path=\"/data/\\\"a\\\"/7.sst\"}";
+            "meshkit_disk_problem{kind=\"corruption\",member=\"node-2\",path=\"/data/\\\"a\\\"/7.sst\"}";
 
     private long nowMs;
     private final MetricRegistry metrics = new MetricRegistry();
@@ -30,12 +30,12 @@ final class DiskProblemsTest {
         nowMs += DiskProblems.EXPIRY_MS - 1;
 
         assertThat(problems.current()).containsExactly(CORRUPTION);
-        assertThat(PrometheusText.render(metrics, Map.of())).contains(SERIES + " 1\n");
+        assertThat(PrometheusExporter.render(metrics, Map.of())).contains(SERIES + " 1.0\n");
 
         nowMs++;
 
         assertThat(problems.current()).isEmpty();
-        assertThat(PrometheusText.render(metrics, Map.of())).contains(SERIES + " 0\n");
+        assertThat(PrometheusExporter.render(metrics, Map.of())).contains(SERIES + " 0.0\n");
     }
 
     @Test

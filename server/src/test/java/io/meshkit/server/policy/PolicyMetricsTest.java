@@ -3,7 +3,7 @@ package io.meshkit.server.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
-import io.meshkit.server.observe.PrometheusText;
+import io.meshkit.server.observe.PrometheusExporter;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.omnirelay.transport.DowngradeHeader;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
@@ -28,7 +28,7 @@ class PolicyMetricsTest {
     private final PolicyMetrics metrics = new PolicyMetrics(registry, now::get);
 
     private String text() {
-        return PrometheusText.render(registry, Map.of());
+        return PrometheusExporter.render(registry, Map.of());
     }
 
     private static Deviation exception(String endpoint, String expires) {
@@ -40,15 +40,15 @@ class PolicyMetricsTest {
         metrics.called(PeerServiceGrpc.SERVICE_NAME, REST, Verdict.DOWNGRADE, DowngradeHeader.QUIC_BLOCKED);
         metrics.called(PeerServiceGrpc.SERVICE_NAME, REST, Verdict.FORBIDDEN, DowngradeHeader.UNDECLARED);
 
-        String kind = "{endpoint=\"meshkit.v1.PeerService\",transport=\"http2\",encoding=\"json\"}";
+        String kind = "{encoding=\"json\",endpoint=\"meshkit.v1.PeerService\",transport=\"http2\"}";
         assertThat(text())
-                .contains("omnirelay_negotiated_total" + kind + " 2\n")
-                .contains("omnirelay_policy_refused_total" + kind + " 1\n")
-                .contains("omnirelay_downgrades_total{reason=\"quic_blocked\"} 1\n")
-                .contains("omnirelay_calls_open{transport=\"http2\"} 1\n");
+                .contains("omnirelay_negotiated_total" + kind + " 2.0\n")
+                .contains("omnirelay_policy_refused_total" + kind + " 1.0\n")
+                .contains("omnirelay_downgrades_total{reason=\"quic_blocked\"} 1.0\n")
+                .contains("omnirelay_calls_open{transport=\"http2\"} 1.0\n");
 
         metrics.ended(REST);
-        assertThat(text()).contains("omnirelay_calls_open{transport=\"http2\"} 0\n");
+        assertThat(text()).contains("omnirelay_calls_open{transport=\"http2\"} 0.0\n");
     }
 
     @Test
@@ -59,15 +59,15 @@ class PolicyMetricsTest {
 
         String expiry = "omnirelay_policy_exception_expiry_seconds{target=\"meshkit.v1.PeerService\"} ";
         assertThat(text())
-                .contains("omnirelay_policy_violations 0\n")
-                .contains("omnirelay_policy_warnings 1\n")
-                .contains("omnirelay_policy_exceptions 1\n")
-                .contains("omnirelay_policy_evaluations_total 1\n")
+                .contains("omnirelay_policy_violations 0.0\n")
+                .contains("omnirelay_policy_warnings 1.0\n")
+                .contains("omnirelay_policy_exceptions 1.0\n")
+                .contains("omnirelay_policy_evaluations_total 1.0\n")
                 .contains(
-                        "omnirelay_policy_endpoints " + PolicyEndpoints.of(true).size() + "\n")
-                .contains(expiry + "864000\n");
+                        "omnirelay_policy_endpoints " + PolicyEndpoints.of(true).size() + ".0\n")
+                .contains(expiry + "864000.0\n");
         now.addAndGet(86_400_000L * 11);
-        assertThat(text()).contains(expiry + "-86400\n");
+        assertThat(text()).contains(expiry + "-86400.0\n");
 
         metrics.recordEvaluation(
                 HostPolicy.evaluate(PolicyDocument.EMPTY, true, NOW).evaluation());
