@@ -48,6 +48,8 @@ config:
       name: "1.10"
       "on": true
 quotas: []
+rebalancePolicies: []
+services: []
 roles: []
 bindings: []
 issuingPolicies: []

@@ -35,7 +35,7 @@ final class OptionNames {
             "verb");
 
     /** Words that an option name may have although the field lacks them. */
-    private static final List<String> IGNORED_WORDS = List.of("call", "sim", "require", "expected");
+    private static final List<String> IGNORED_WORDS = List.of("call", "sim", "require", "expected", "for");
 
     /** An option word of at least this length also matches any field word that starts with it. */
     private static final int PREFIX_LENGTH_MIN = 5;

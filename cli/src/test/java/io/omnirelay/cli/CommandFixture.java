@@ -20,7 +20,7 @@ public abstract class CommandFixture {
 
     @BeforeEach
     void start() throws Exception {
-        registry = new DomainRegistry(directory).upgraded();
+        registry = new DomainRegistry(directory);
         cli = registry.cli(directory);
     }
 

@@ -7,6 +7,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.Queries;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.rpc.Caller;
@@ -20,8 +21,6 @@ import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.LogEntry;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.SeedAccessRequest;
-import io.meshkit.v1.WhoAmIRequest;
-import io.meshkit.v1.WhoAmIResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,6 @@ public final class DomainRegistry implements AutoCloseable {
     private final RegistryStateMachine machine = new RegistryStateMachine();
     private final FakeRegistry server;
     private long index;
-    private int level = 1;
 
     /** @param directory for its certificates, and as the state directory of its {@link #cli} */
     public DomainRegistry(Path directory) throws IOException {
@@ -50,10 +48,6 @@ public final class DomainRegistry implements AutoCloseable {
         if (seeded.hasRejection()) {
             throw new RegistryException(seeded.getRejection());
         }
-    }
-
-    /** Finishes its upgrade: from now on everything can be asked of it. */
-    public DomainRegistry upgraded() {
         CommandOutcome raised = apply(identified(Commands.wrapAsSystem(
                 RaiseFeatureLevelRequest.newBuilder()
                         .setLevel(FeatureLevel.NEWEST)
@@ -62,8 +56,6 @@ public final class DomainRegistry implements AutoCloseable {
         if (raised.hasRejection()) {
             throw new RegistryException(raised.getRejection());
         }
-        level = FeatureLevel.NEWEST;
-        return this;
     }
 
     public FakeRegistry server() {
@@ -74,14 +66,18 @@ public final class DomainRegistry implements AutoCloseable {
         return new Cli(directory).with("OMNIRELAY_CONTEXT", server.context().toString());
     }
 
+    public synchronized long revision() {
+        return StateMeta.revision(store);
+    }
+
     /** Makes a change as its administrator. */
     public synchronized Message answer(Message request) {
         if (request instanceof GetQuorumStatusRequest) {
-            return GetQuorumStatusResponse.newBuilder().setFeatureLevel(level).build();
+            return GetQuorumStatusResponse.newBuilder()
+                    .setFeatureLevel(FeatureLevel.NEWEST)
+                    .build();
         }
-        if (request instanceof WhoAmIRequest) {
-            return WhoAmIResponse.newBuilder().addScopes("mesh.admin").build();
-        }
+
         if (Queries.isQuery(request.getDescriptorForType())) {
             return switch (Queries.execute(store, request)) {
                 case QueryResult.Answered answered -> answered.response();

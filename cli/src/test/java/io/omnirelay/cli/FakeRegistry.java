@@ -1,6 +1,7 @@
 package io.omnirelay.cli;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.util.Timestamps;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -14,6 +15,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.AuthorityServiceGrpc;
@@ -40,6 +42,7 @@ import io.meshkit.v1.TransactionServiceGrpc;
 import io.meshkit.v1.TransportServiceGrpc;
 import io.meshkit.v1.VersionServiceGrpc;
 import io.meshkit.v1.WatchServiceGrpc;
+import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
@@ -102,6 +105,7 @@ public final class FakeRegistry implements AutoCloseable {
 
     public FakeRegistry(Path directory) throws IOException {
         answers.put("ListRegions", request -> null);
+        answers.put("WhoAmI", request -> caller().addScopes("mesh.admin").build());
         CertificateAuthority authority = CertificateAuthority.create("test ca", Duration.ofHours(1));
         Credential credential = authority.issue(
                 CertificateRequest.forServer("node-1", List.of("127.0.0.1"), null, Duration.ofHours(1)));
@@ -135,6 +139,13 @@ public final class FakeRegistry implements AutoCloseable {
                 null,
                 null);
         context = Files.writeString(directory.resolve("client.yaml"), written.toYaml(directory));
+    }
+
+    /** Begins a response to WhoAmI from a server of this version. */
+    public static WhoAmIResponse.Builder caller() {
+        return WhoAmIResponse.newBuilder()
+                .setFeatureLevelMax(FeatureLevel.NEWEST)
+                .setTime(Timestamps.now());
     }
 
     private static ByteArrayInputStream stream(String pem) {
@@ -190,10 +201,10 @@ public final class FakeRegistry implements AutoCloseable {
         return this;
     }
 
-    /** Without ListRegions, which the client also asks by itself, at times of its own. */
+    /** Returns the calls, except those that a client makes by itself to learn about the quorum. */
     public List<Call> calls() {
         return calls.stream()
-                .filter(call -> !call.method().equals("ListRegions"))
+                .filter(call -> !List.of("ListRegions", "WhoAmI").contains(call.method()))
                 .toList();
     }
 

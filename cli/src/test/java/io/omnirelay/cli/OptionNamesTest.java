@@ -98,7 +98,9 @@ class OptionNamesTest {
                 compare(usual, other, "", fields);
                 fields.removeIf(field -> field.equals("options.requestId")
                                 && !option.longestName().equals("--request-id")
-                        || field.endsWith("updateMask"));
+                        || field.endsWith("updateMask")
+                        // It is the current time, and not the value of an option.
+                        || field.equals("expiresAfter"));
                 if (!fields.isEmpty()) {
                     return fields;
                 }

@@ -96,8 +96,8 @@ class TokenRenewalTest extends GrantedCredentials {
                         "--context-out",
                         "" + state.resolve("other"));
 
-        assertThat(result.exitCode()).isEqualTo(ErrorCode.PRECONDITION_FAILED.exitCode());
-        assertThat(result.err()).contains("administrator's credential").doesNotContain("Upgrade");
+        assertThat(result.exitCode()).isEqualTo(ErrorCode.FORBIDDEN.exitCode());
+        assertThat(result.err()).contains("mesh.admin").doesNotContain("Upgrade");
     }
 
     private void assertRenews(String principal, String... command) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,7 +80,9 @@ class VerbCoverageTest {
             }
             BY_OPTION.forEach(line -> cli.run(line.split(" ")));
             registry.calls().forEach(call -> reached.add(call.method()));
-            registry.requests("ListRegions").forEach(request -> reached.add("ListRegions"));
+            Stream.of("ListRegions", "WhoAmI")
+                    .filter(method -> !registry.requests(method).isEmpty())
+                    .forEach(reached::add);
         }
         assertThat(reached)
                 .containsAll(FakeRegistry.SERVICES.stream()

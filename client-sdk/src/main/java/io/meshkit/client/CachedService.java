@@ -150,7 +150,7 @@ final class CachedService {
                 .thenCompose(response -> {
                     recordDenial(false);
                     access.succeeded();
-                    return watch(response.getService(), permissions).thenApply(synced -> withSuspects(response));
+                    return watch(response.getService(), permissions).thenApply(synced -> response);
                 })
                 .exceptionallyCompose(failure -> handleResolveFailure(failure, permissions));
     }
@@ -186,26 +186,6 @@ final class CachedService {
     private CompletableFuture<ResolveServiceResponse> reportAndReturnEmpty(RegistryException reason) {
         access.degraded(ClientErrors.serviceUnresolved(request.getName(), reason));
         return CompletableFuture.completedFuture(ResolveServiceResponse.getDefaultInstance());
-    }
-
-    /**
-     * If no endpoint is left, keeps those that turned suspect (missed their keep-alives). They have probably lost only
-     * their connection to the registry. From feature level 5 on, the registry does this itself.
-     */
-    private ResolveServiceResponse withSuspects(ResolveServiceResponse response) {
-        ResolveServiceResponse last = resolution.lastValue();
-        if (last == null || !servingEndpoints(response).isEmpty()) {
-            return response;
-        }
-        Set<String> suspects = response.getEndpointsList().stream()
-                .filter(endpoint -> endpoint.getLeftOut().equals("suspect"))
-                .map(ServiceEndpoint::getPeerId)
-                .collect(Collectors.toSet());
-        return response.toBuilder()
-                .addAllEndpoints(servingEndpoints(last).stream()
-                        .filter(endpoint -> suspects.contains(endpoint.getPeerId()))
-                        .toList())
-                .build();
     }
 
     /** Returns the endpoints that accept calls. The field {@code left_out} holds the reason for any exclusion. */

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records in the registry why a peer (a service instance) is down, for programs that do not use a
- * {@link ServiceRegistration}. A quorum below feature level 4 (an older data format) cannot store the reason in the
- * peer's record, so it appears only in the audit entry of the deregistration. The methods block. Thread-safe.
+ * {@link ServiceRegistration}. The methods block. Thread-safe.
  */
 public final class DownReport {
     private final MeshKitClient client;
@@ -35,7 +34,6 @@ public final class DownReport {
     public DownReport(MeshKitClient client, PeerDown reason, Duration timeout) {
         this.client = client;
         this.downReason = DownReasons.of(reason.getReason(), reason.getMessage());
-        // The audit history has this reason at every feature level.
         this.options = MutationOptions.newBuilder()
                 .setReason(DownReasons.describe(downReason))
                 .build();
@@ -48,25 +46,13 @@ public final class DownReport {
      * @param leaseId if not 0, the call fails unless this is the peer's lease
      */
     public void leave(String id, long leaseId) {
-        LeavePeerRequest baseRequest = LeavePeerRequest.newBuilder()
-                .setId(id)
-                .setLeaseId(leaseId)
-                .setOptions(options)
-                .build();
-        // A clean stop is the server's default reason. For others, fall back to a request without the reason if the
-        // server rejects it.
+        LeavePeerRequest.Builder request =
+                LeavePeerRequest.newBuilder().setId(id).setLeaseId(leaseId).setOptions(options);
+        // A clean stop is the server's default reason.
         if (!downReason.equals(DownReasons.STOPPED)) {
-            try {
-                client.call(
-                        PeerServiceGrpc.getLeavePeerMethod(),
-                        baseRequest.toBuilder().setDown(downReason).build(),
-                        settings());
-                return;
-            } catch (RegistryException e) {
-                rethrowUnlessUnsupported(e);
-            }
+            request.setDown(downReason);
         }
-        client.call(PeerServiceGrpc.getLeavePeerMethod(), baseRequest, settings());
+        client.call(PeerServiceGrpc.getLeavePeerMethod(), request.build(), settings());
     }
 
     /**
@@ -92,23 +78,8 @@ public final class DownReport {
                 .setDown(downReason)
                 .setOptions(options)
                 .build();
-        try {
-            // An older server ignores the reason and would register the peer as alive, so check with a dry run first.
-            RegisterPeerRequest dryRun = request.toBuilder()
-                    .setOptions(options.toBuilder().setDryRun(true))
-                    .build();
-            if (send(dryRun).getStatus() == PeerStatus.PEER_STATUS_LEFT) {
-                send(request);
-            }
-        } catch (RegistryException e) {
-            rethrowUnlessUnsupported(e);
-        }
+        client.call(PeerServiceGrpc.getRegisterPeerMethod(), request, settings());
         return true;
-    }
-
-    private Peer send(RegisterPeerRequest request) {
-        return client.call(PeerServiceGrpc.getRegisterPeerMethod(), request, settings())
-                .getPeer();
     }
 
     private @Nullable Peer find(String id) {
@@ -120,13 +91,6 @@ public final class DownReport {
             if (e.code() == ErrorCode.NOT_FOUND) {
                 return null;
             }
-            throw e;
-        }
-    }
-
-    /** Rethrows the error unless it shows that the server does not support reasons, as below feature level 4. */
-    private static void rethrowUnlessUnsupported(RegistryException e) {
-        if (e.code() != ErrorCode.PRECONDITION_FAILED && e.code() != ErrorCode.INVALID_REQUEST) {
             throw e;
         }
     }

@@ -91,7 +91,6 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        // Below feature level 6, a second campaign under the same id would take the lock from the first.
         var request = CampaignRequest.newBuilder()
                 .setCandidateId("lock-" + UUID.randomUUID())
                 .setQueue(true);

@@ -232,10 +232,6 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     }
 
     private final class LeaseEvents implements WorkerLease.Events {
-        @Override
-        public void registered(Worker record) {
-            claims.onWorker(record);
-        }
 
         @Override
         public void resumed(long leaseId, LeaseGuard leaseGuard) {
@@ -433,9 +429,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
 
     /** Returns how long the shards should wait for the next process with this node id, instead of moving. */
     private Duration restartWindow() {
-        if (!claims.acceptsReports()) {
-            return Duration.ZERO;
-        }
+
         return peer.isReplaced() ? SUCCESSOR_WINDOW : options.restartWindow();
     }
 

@@ -83,15 +83,6 @@ class ShardHandOverTest {
     }
 
     @Test
-    void holder_releasesAtOnceInAQuorumBelowLevelThree() {
-        registry.releasesAfterClaim = false;
-        startWorkers(ShardOwnerOptions.DEFAULT);
-        b.pause();
-        assignTo("b");
-        assertThat(a.reported).containsExactly("+1", "-1");
-    }
-
-    @Test
     void close_waitsForASlowNextOwner_andReleasesBeforeItRemovesTheWorker() {
         ShardOwner owner = startWorkers(ShardOwnerOptions.DEFAULT);
         b.pause();

@@ -24,7 +24,6 @@ class ShardOwnerProperties {
     void anyCourse_neverHasTwoOwners_andEndsWithTheRightOne(@ForAll long seed) {
         OwnershipWorld world = new OwnershipWorld(seed);
         Random random = world.random;
-        world.registry.releasesAfterClaim = random.nextBoolean();
         WorkerProcess[] running = new WorkerProcess[NODES.size()];
         ShardOwner[] owners = new ShardOwner[NODES.size()];
         for (int i = 0; i < running.length; i++) {

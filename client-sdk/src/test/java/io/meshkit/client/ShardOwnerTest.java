@@ -154,8 +154,9 @@ class ShardOwnerTest {
         assertThat(a.reported).containsExactly("+1");
         assertThat(a.requests.stream()
                         .filter(ClaimShardsRequest.class::isInstance)
-                        .map(request ->
-                                ((ClaimShardsRequest) request).getOptions().getRequestId()))
+                        .map(ClaimShardsRequest.class::cast)
+                        .filter(request -> request.getShardsCount() > 0)
+                        .map(request -> request.getOptions().getRequestId()))
                 .hasSizeGreaterThan(1)
                 .allMatch(id -> !id.isEmpty())
                 .containsOnly(firstClaim().getOptions().getRequestId());
@@ -436,6 +437,16 @@ class ShardOwnerTest {
         ShardOwner owner = a.own(ShardOwnerOptions.DEFAULT.withWeight(-1));
         world.pass(MOMENT);
         assertThat(owner.state()).isEqualTo(ShardOwner.State.REFUSED);
+    }
+
+    @Test
+    void registryThatTakesNoReports_isRefused_andKeepsNoWorker() {
+        registry.acceptsReports = false;
+        ShardOwner owner = own(a);
+        world.pass(MOMENT);
+
+        assertThat(owner.state()).isEqualTo(ShardOwner.State.REFUSED);
+        assertThat(registry.worker("a")).isNull();
     }
 
     @Test

@@ -46,8 +46,8 @@ final class ShardRegistry {
     private long leases;
     private long revision;
 
-    /** False for a quorum below feature level 3. */
-    boolean releasesAfterClaim = true;
+    /** False for a quorum below feature level 6. */
+    boolean acceptsReports = true;
 
     ShardRegistry(OwnershipWorld world) {
         this.world = world;
@@ -88,7 +88,7 @@ final class ShardRegistry {
     }
 
     private Shard awaitingClaim(Shard shard, boolean awaits) {
-        return shard.hasHolder() && releasesAfterClaim
+        return shard.hasHolder()
                 ? shard.toBuilder()
                         .setHolder(shard.getHolder().toBuilder().setAwaitsClaim(awaits))
                         .build()
@@ -206,6 +206,7 @@ final class ShardRegistry {
         }
         long lease = ++leases;
         Worker made = asked.toBuilder()
+                .setAcceptsReports(acceptsReports)
                 .setLease(PeerLease.newBuilder().setId(lease).setTtl(request.getLeaseTtl()))
                 .build();
         workers.put(asked.getNodeId(), made);

@@ -1,15 +1,11 @@
 package io.omnirelay.cli.adapters;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.NullValue;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
 import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.ListConfigRequest;
-import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.RecordMeta;
 import java.util.List;
@@ -62,51 +58,13 @@ public final class ConfigAdapter extends RecordAdapter {
         return config.hasDocument() || !config.hasText() ? request.setDocument(config.getDocument()) : request;
     }
 
-    /**
-     * Returns a PatchConfig request if possible, because older servers (below feature level 3) lack PutConfig. A merge
-     * patch cannot express text or JSON nulls, so those need PutConfig.
-     */
     private static Message writeRequest(ConfigDocument desired, ConfigDocument existing) {
         List<String> removedLabels = existing.getMeta().getLabelsMap().keySet().stream()
                 .filter(key -> !desired.getMeta().containsLabels(key))
                 .toList();
-        if (desired.hasText() || existing.hasText() || hasNulls(desired.getDocument())) {
-            return putRequest(desired)
-                    .putAllSetLabels(desired.getMeta().getLabelsMap())
-                    .addAllRemoveLabels(removedLabels)
-                    .build();
-        }
-        return PatchConfigRequest.newBuilder()
-                .setName(desired.getName())
-                .setPatch(patch(existing.getDocument(), desired.getDocument()))
+        return putRequest(desired)
                 .putAllSetLabels(desired.getMeta().getLabelsMap())
                 .addAllRemoveLabels(removedLabels)
                 .build();
-    }
-
-    /** Returns the JSON merge patch (RFC 7396) that turns the existing object into the desired one. */
-    private static Struct patch(Struct existing, Struct desired) {
-        Struct.Builder patch = Struct.newBuilder();
-        existing.getFieldsMap().keySet().stream()
-                .filter(name -> !desired.containsFields(name))
-                .forEach(name -> patch.putFields(
-                        name,
-                        Value.newBuilder().setNullValue(NullValue.NULL_VALUE).build()));
-        desired.getFieldsMap().forEach((name, value) -> {
-            Value oldValue = existing.getFieldsOrDefault(name, Value.getDefaultInstance());
-            patch.putFields(
-                    name,
-                    value.hasStructValue() && oldValue.hasStructValue()
-                            ? Value.newBuilder()
-                                    .setStructValue(patch(oldValue.getStructValue(), value.getStructValue()))
-                                    .build()
-                            : value);
-        });
-        return patch.build();
-    }
-
-    private static boolean hasNulls(Struct struct) {
-        return struct.getFieldsMap().values().stream()
-                .anyMatch(value -> value.hasNullValue() || hasNulls(value.getStructValue()));
     }
 }

@@ -29,12 +29,9 @@ public record CallerRights(WhoAmIResponse caller) {
         return hasScopeOf(method) || rightsFor(method).anyMatch(right -> !Visibility.isNarrowed(right));
     }
 
-    /** The first release reports no rights, and then only the server can tell. */
     private boolean hasScopeOf(MethodDescriptor<?, ?> method) {
         RpcRule rule = ruleOf(method);
-        return caller.getRightsCount() == 0
-                || caller.getScopesList().stream()
-                        .anyMatch(scope -> RpcRule.includes(RpcRule.scope(scope), rule.scope()));
+        return caller.getScopesList().stream().anyMatch(scope -> RpcRule.includes(RpcRule.scope(scope), rule.scope()));
     }
 
     private Stream<HeldRight> rightsFor(MethodDescriptor<?, ?> method) {

@@ -3,6 +3,8 @@ package io.omnirelay.cli.common;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.v1.GetQuorumStatusResponse;
 import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.internal.files.FileErrors;
@@ -88,26 +90,26 @@ final class CommonErrors {
                 "Specify at least one field to change (see --help), or --file.");
     }
 
-    static RegistryException levelTooLow(String option, int level, int currentLevel) {
+    /** Returns the error for a member whose version or feature level this version does not work with. */
+    static RegistryException quorumTooOld(GetQuorumStatusResponse status) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                option + " needs feature level " + level + ", but the quorum is at level " + currentLevel,
-                "Upgrade all members, and then run: omnirelay quorum upgrade finalize");
+                "the quorum is too old for this command: " + status.getNode() + " runs version " + status.getVersion()
+                        + " at feature level " + FeatureLevel.ofMember(status.getFeatureLevel()) + ", and level "
+                        + FeatureLevel.OLDEST_SERVED + " is needed",
+                status.getFeatureLevelMax() >= FeatureLevel.OLDEST_SERVED
+                        ? "Once all members run this version or a later one, run: omnirelay quorum upgrade finalize --yes"
+                        : "Stop all members and start them with this version, or upgrade them one release at a time to "
+                                + FeatureLevel.OLDEST_SERVED_VERSION
+                                + ". Until then, use the omnirelay of their version.");
     }
 
-    static RegistryException levelTooLowForFields(int level) {
+    static RegistryException levelNotReadable() {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "the request sets fields that need feature level " + level + ", but the quorum is at a lower level",
-                "Upgrade all members, and then run: omnirelay quorum upgrade finalize\nUntil then, omit a binding's locks; a service's roles, anyRole, clusters and Envoy settings; a rebalance policy's peerRoles; and a cluster's unhealthyFor and cooldown.");
-    }
-
-    static RegistryException levelNotReadable(String option, int level) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                option + " needs feature level " + level
-                        + ", and this credential may not read the quorum's status to check the level",
-                "Run the command with an administrator's credential.");
+                "the server may be too old to restrict a binding to locks or peer roles, and this credential may not"
+                        + " read the quorum's status to check that",
+                "Run the command with an administrator's credential, or upgrade the servers.");
     }
 
     static RegistryException stalled(Poller.UnmetCondition condition, Duration waited, String resumeOption) {

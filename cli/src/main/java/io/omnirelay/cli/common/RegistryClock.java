@@ -67,10 +67,7 @@ public final class RegistryClock {
         Instant sentAt = Instant.now();
         WhoAmIResponse response = session.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
         Instant receivedAt = Instant.now();
-        if (!response.hasTime()) {
-            // A node of an earlier version, which does not report its time.
-            return Duration.ZERO;
-        }
+
         Instant serverTime = Instant.ofEpochMilli(Timestamps.toMillis(response.getTime()));
         // The server read its clock between sentAt and receivedAt, so only time outside that range is an offset.
         Duration difference = serverTime.isBefore(sentAt)

@@ -46,6 +46,8 @@ public final class Session implements AutoCloseable {
     private final RegistryClock clock;
     private final VisibleReads visibleReads;
     private volatile @Nullable CallerRights rights;
+    private boolean checksLevel;
+    private volatile @Nullable ServerLevel level;
 
     private Session(
             GlobalOptions global,
@@ -256,7 +258,32 @@ public final class Session implements AutoCloseable {
         return context;
     }
 
+    /** Makes the session refuse, before its first call, a quorum that is too old for this version. */
+    public Session requiringSupportedQuorum() {
+        checksLevel = true;
+        return this;
+    }
+
+    /** Throws if the message is a restricted grant, and the server may be too old to enforce the restriction. */
+    public void requireEnforced(Message message) {
+        if (ServerLevel.isRestrictedGrant(message) && level() == ServerLevel.UNKNOWN) {
+            throw CommonErrors.levelNotReadable();
+        }
+    }
+
+    private ServerLevel level() {
+        ServerLevel known = level;
+        if (known == null) {
+            known = ServerLevel.of(rights(), client, settings);
+            level = known;
+        }
+        return known;
+    }
+
     public MeshKitClient client() {
+        if (checksLevel) {
+            level();
+        }
         return client;
     }
 
@@ -269,7 +296,8 @@ public final class Session implements AutoCloseable {
     public CallerRights rights() {
         CallerRights known = rights;
         if (known == null) {
-            known = new CallerRights(call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance()));
+            known = new CallerRights(
+                    client.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), settings));
             rights = known;
         }
         return known;
@@ -291,14 +319,13 @@ public final class Session implements AutoCloseable {
 
     /** Calls an RPC, with the consistency of {@code --consistency} if the request has read options. */
     public <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request) {
-        return client.call(method, withReadOptions(request), settings);
+        return client().call(method, withReadOptions(request), settings);
     }
 
     /** Calls a mutation with the given options. */
     public <Q extends Message, R extends Message> R call(
             MethodDescriptor<Q, R> method, Q request, MutationOptions options) {
-        // Fail if the servers are too old to enforce a restriction in the request.
-        QuorumLevel.requireRestrictionsSupported(this, request);
+        requireEnforced(request);
         return call(method, withField(request, "options", () -> options));
     }
 

@@ -1,15 +1,11 @@
 package io.omnirelay.cli.context;
 
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
-import io.meshkit.v1.ListQuorumMembersRequest;
 import io.meshkit.v1.ListRegionsRequest;
-import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.omnirelay.cli.common.CurrentMembers;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.ops.members.Addresses;
 import java.util.List;
 import java.util.Set;
 
@@ -42,37 +38,13 @@ final class EndpointRefresh {
                 context.transport());
     }
 
-    /**
-     * Fetches the members' addresses. If no node reports them, as with older servers, falls back to ListQuorumMembers,
-     * which needs more permissions.
-     */
+    /** Fetches the members' addresses. If no node answers at once, slow ones get the command's whole timeout. */
     static List<Endpoint> fetchMembers(Session session) {
         List<Endpoint> members = CurrentMembers.fetch(session.client());
-        if (members.isEmpty()) {
-            members = fetchWithRetries(session);
-        }
-        if (!members.isEmpty()) {
-            return members;
-        }
-        return session
-                .call(QuorumServiceGrpc.getListQuorumMembersMethod(), ListQuorumMembersRequest.getDefaultInstance())
-                .getMembersList()
-                .stream()
-                .map(Addresses::endpointOf)
-                .toList();
-    }
-
-    /** Gives slow members the command's whole timeout. Returns an empty list if they do not support the call. */
-    private static List<Endpoint> fetchWithRetries(Session session) {
-        try {
-            return CurrentMembers.endpoints(
-                    session.call(ReplicationServiceGrpc.getListRegionsMethod(), ListRegionsRequest.getDefaultInstance())
-                            .getMembersList());
-        } catch (RegistryException e) {
-            if (e.code().retryable()) {
-                throw e;
-            }
-            return List.of();
-        }
+        return members.isEmpty()
+                ? CurrentMembers.endpoints(session.call(
+                                ReplicationServiceGrpc.getListRegionsMethod(), ListRegionsRequest.getDefaultInstance())
+                        .getMembersList())
+                : members;
     }
 }

@@ -22,8 +22,6 @@ public final class CertificateChecks {
     private static final int LIFETIME_DIVISOR = 4;
 
     private static final int CA_LIFETIME_DIVISOR = 10;
-    /** The feature level (the quorum-wide version that an upgrade raises) from which members renew automatically. */
-    private static final int AUTO_RENEWAL_FEATURE_LEVEL = 2;
 
     private CertificateChecks() {}
 
@@ -74,18 +72,11 @@ public final class CertificateChecks {
                             member.node(), "its certificate for " + certificate.getEndpoint(), certificate));
                 }
             }
-            if (memberCertificates.isEmpty()) {
-                findings.add(Check.CERTIFICATE.unknown(member.node(), "its version does not report its certificates"));
-            }
-            boolean renewsAutomatically = member.status().getFeatureLevel() >= AUTO_RENEWAL_FEATURE_LEVEL;
-            findings.addAll(checkLeafCertificates(
-                    memberCertificates,
-                    now,
-                    renewsAutomatically
-                            ? "Check the member's log to see why renewal failed."
-                                    + " If you issued the certificate yourself, replace its file."
-                            : "Members renew their certificates automatically once the upgrade is finalized",
-                    renewsAutomatically ? "" : "omnirelay quorum upgrade finalize --yes"));
+            findings.addAll(
+                    checkLeafCertificates(
+                            memberCertificates,
+                            now,
+                            "Check the member's log to see why renewal failed. If you issued the certificate yourself, replace its file."));
         }
         findings.addAll(checkAuthorities(authorities, now));
         return findings;
@@ -95,16 +86,12 @@ public final class CertificateChecks {
      * Returns a warning for each certificate that expires soon, or else an OK finding for the first to expire.
      *
      * @param help the advice to show with a warning
-     * @param command a command that fixes the problem, or empty
      */
-    public static List<Finding> checkLeafCertificates(
-            List<Validity> certificates, Instant now, String help, String command) {
+    public static List<Finding> checkLeafCertificates(List<Validity> certificates, Instant now, String help) {
         return warningsOrOk(
                 certificates.stream()
                         .filter(validity -> validity.expiresSoon(now, EXPIRY_WARNING_PERIOD, LIFETIME_DIVISOR))
-                        .map(validity -> Check.CERTIFICATE
-                                .warning(validity.subject(), validity.describe(now), help)
-                                .withCommand(command))
+                        .map(validity -> Check.CERTIFICATE.warning(validity.subject(), validity.describe(now), help))
                         .toList(),
                 earliestExpiring(certificates)
                         .map(validity -> Check.CERTIFICATE.ok(validity.subject(), validity.describe(now))));

@@ -17,7 +17,6 @@ import java.util.List;
  * the certificates that no running node reports.
  */
 public final class CertificateFiles {
-    private static final String NO_COMMAND = "";
 
     private CertificateFiles() {}
 
@@ -33,7 +32,7 @@ public final class CertificateFiles {
             X509Certificate leafCertificate =
                     Pem.certificates(TextFiles.read(file)).get(0);
             return CertificateChecks.checkLeafCertificates(
-                    List.of(validityOf(subject, description, leafCertificate)), Instant.now(), help, NO_COMMAND);
+                    List.of(validityOf(subject, description, leafCertificate)), Instant.now(), help);
         } catch (IOException e) {
             return List.of(Check.CERTIFICATE.unknown(subject, file + " cannot be read: " + FileErrors.reason(e)));
         } catch (CertificateException e) {

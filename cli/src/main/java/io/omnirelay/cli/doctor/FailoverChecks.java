@@ -124,8 +124,7 @@ public final class FailoverChecks {
                     .warning(
                             id,
                             "automatic failover has no effect until unhealthyFor is set",
-                            "Set the failover mode to manual, or finalize any pending upgrade and then"
-                                    + " set unhealthyFor")
+                            "Set the failover mode to manual, or set unhealthyFor")
                     .withCommand(update + " --unhealthy-for 1m");
         }
         for (String targetId : cluster.getFailoverPolicy().getTargetsList()) {
@@ -170,7 +169,7 @@ public final class FailoverChecks {
                     id,
                     "it has more than " + leases.getGuardExpiriesMax()
                             + " peers, so the mass-expiry guard would prevent a failover if they all failed at once",
-                    "Finalize the upgrade to feature level 5, and keep leases.expiry-guard-hold-max-ms above 0.");
+                    "Set leases.expiry-guard-hold-max-ms to more than 0.");
         }
         return Check.FAILOVER.ok(id, "a target is ready to take over");
     }

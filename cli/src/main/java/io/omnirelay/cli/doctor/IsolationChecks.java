@@ -21,7 +21,6 @@ import io.meshkit.v1.RebalanceServiceGrpc;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceFindingKind;
 import io.meshkit.v1.ServiceStatus;
-import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.ShellWord;
 import java.util.ArrayList;
@@ -81,8 +80,7 @@ public final class IsolationChecks {
 
     /**
      * Checks, before role-limited bindings are granted, that no open service would defeat the limit. Throws only if no
-     * role-limited binding exists yet, and an open service was created at feature level 4 or later (the quorum-wide
-     * version that lets services filter by role). Otherwise it just adds a note, so that credentials can always be
+     * role-limited binding exists yet, and an open service was created since the last upgrade. Otherwise it just adds a note, so that credentials can always be
      * renewed and scripts keep working after an upgrade.
      */
     public static void checkBeforeGrant(Session session, List<Binding> newBindings, Consumer<String> notes) {
@@ -116,11 +114,9 @@ public final class IsolationChecks {
         }
     }
 
-    /** Returns true if one of the services was certainly created after the upgrade to feature level 4. */
+    /** Returns true if one of the services was certainly created after the last upgrade. */
     private static boolean hasNewService(Session session, List<Service> services) {
-        if (!QuorumLevel.hasSelectionLimits(session)) {
-            return false;
-        }
+
         ListAuditHeadsRequest upgrades = ListAuditHeadsRequest.newBuilder()
                 .setVerb("RaiseFeatureLevel")
                 .setDescending(true)

@@ -77,12 +77,17 @@ public final class MeshCommand {
     }
 
     public Session session() {
+        return sessionWithoutCheck().requiringSupportedQuorum();
+    }
+
+    /** Opens a session for a command that must be able to start while the registry is unreachable. */
+    public Session sessionWithoutCheck() {
         return Session.open(global, streams);
     }
 
     /** Opens a session that stays in one region, for data that differs between regions, such as the audit history. */
     public Session sessionOfOneRegion() {
-        return Session.ofOneRegion(global, streams);
+        return Session.ofOneRegion(global, streams).requiringSupportedQuorum();
     }
 
     /**

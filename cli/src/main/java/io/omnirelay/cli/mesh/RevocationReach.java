@@ -37,7 +37,7 @@ public final class RevocationReach {
 
     private static ListRegionsResponse listRegions(Session session, Streams streams) {
         try {
-            return Regions.listIfAny(session);
+            return Regions.list(session);
         } catch (RegistryException e) {
             Prose.wrap(
                     "warning: failed to list the regions: " + e.detail().getMessage()

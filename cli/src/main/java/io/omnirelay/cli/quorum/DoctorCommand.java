@@ -231,10 +231,7 @@ public final class DoctorCommand implements Callable<Integer> {
         try {
             status = Regions.status(session);
         } catch (RegistryException e) {
-            // A server that is too old to support regions fails with an error that is not retryable.
-            if (e.code().retryable()) {
-                findings.add(Check.REPLICATION.unknown("quorum", e.detail().getMessage()));
-            }
+            findings.add(Check.REPLICATION.unknown("quorum", e.detail().getMessage()));
             return;
         }
         String region = status.getOwn().getRegion();
@@ -258,10 +255,7 @@ public final class DoctorCommand implements Callable<Integer> {
         try {
             findings.addAll(IssuerChecks.check(CaCommand.list(session)));
         } catch (RegistryException e) {
-            // A server of an earlier version fails with an error that is not retryable.
-            if (e.code().retryable()) {
-                findings.add(Check.ISSUER.unknown("quorum", e.detail().getMessage()));
-            }
+            findings.add(Check.ISSUER.unknown("quorum", e.detail().getMessage()));
         }
     }
 

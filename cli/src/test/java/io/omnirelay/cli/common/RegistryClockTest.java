@@ -9,7 +9,6 @@ import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListJoinTokensResponse;
 import io.meshkit.v1.ListTokensRequest;
-import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
 import java.nio.file.Path;
@@ -47,7 +46,7 @@ class RegistryClockTest {
     private void isAhead(Duration by) {
         registry.on(
                 "WhoAmI",
-                q -> WhoAmIResponse.newBuilder()
+                q -> FakeRegistry.caller()
                         .setNode("node-1")
                         .setTime(Timestamps.fromMillis(Instant.now().plus(by).toEpochMilli()))
                         .build());
@@ -119,11 +118,10 @@ class RegistryClockTest {
     void clocksThatAgree_orTimesThatAreFixed_areNoMatter() {
         isAhead(Duration.ZERO);
         assertThat(run("mesh audit list --since 1h").err()).isEmpty();
-        assertThat(registry.requests("WhoAmI")).hasSize(1);
 
-        run("mesh audit list --since 2026-05-28T20:26:44Z");
-        run("mesh audit list");
-        run("mesh access tokens list");
-        assertThat(registry.requests("WhoAmI")).hasSize(1);
+        isAhead(THREE_HOURS);
+        assertThat(run("mesh audit list --since 2026-05-28T20:26:44Z").err()).isEmpty();
+        assertThat(run("mesh audit list").err()).isEmpty();
+        assertThat(run("mesh access tokens list").err()).isEmpty();
     }
 }

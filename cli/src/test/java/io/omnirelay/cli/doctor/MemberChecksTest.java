@@ -197,14 +197,6 @@ class MemberChecksTest {
     }
 
     @Test
-    void certificate_beforeTheUpgradeIsFinalized_isRenewedByThat() {
-        GetQuorumStatusResponse.Builder old = status().setFeatureLevel(1)
-                .addCertificates(certificate("main", NOW.minus(Duration.ofDays(800)), Duration.ofDays(825)));
-
-        assertThat(warnings(old)).singleElement().asString().endsWith("omnirelay quorum upgrade finalize --yes");
-    }
-
-    @Test
     void authority_ofSeveralMembers_isReportedOnce_halfAYearBefore() {
         GetQuorumStatusResponse.Builder both =
                 status().addCertificates(certificate("ca", NOW.minus(Duration.ofDays(3_500)), Duration.ofDays(3_650)));

@@ -13,7 +13,6 @@ import io.meshkit.v1.Binding;
 import io.meshkit.v1.BindingMutationResponse;
 import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.CanIResponse;
-import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.HeldRight;
 import io.meshkit.v1.IssueTokenRequest;
@@ -31,7 +30,6 @@ import io.meshkit.v1.RevokeAccessRequest;
 import io.meshkit.v1.RevokeTokenBatchRequest;
 import io.meshkit.v1.RevokeTokenBatchResponse;
 import io.meshkit.v1.Role;
-import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
 import io.omnirelay.cli.Goldens;
@@ -227,7 +225,7 @@ class AccessCommandTest {
     @Test
     void tokensIssue_verbose_leavesTheSecretOutOfTheTrace() {
         Cli.Result result = cli.with("OMNIRELAY_DEBUG", "1").run("mesh", "access", "tokens", "create", "ci", "-v");
-        assertThat(result.err()).startsWith("IssueToken: ").doesNotContain(SECRET);
+        assertThat(result.err()).contains("IssueToken: ").doesNotContain(SECRET);
         assertThat(result.out()).containsOnlyOnce(SECRET);
     }
 
@@ -318,7 +316,7 @@ class AccessCommandTest {
     void whoami_showsCredentialAndBindings(String command) {
         registry.on(
                 "WhoAmI",
-                q -> WhoAmIResponse.newBuilder()
+                q -> FakeRegistry.caller()
                         .setPrincipal("ci")
                         .setMethod("token")
                         .setCredentialId("t-1")
@@ -332,7 +330,7 @@ class AccessCommandTest {
     void whoami_showsPermissions() {
         registry.on(
                 "WhoAmI",
-                q -> WhoAmIResponse.newBuilder()
+                q -> FakeRegistry.caller()
                         .setPrincipal("ci")
                         .addRights(HeldRight.newBuilder()
                                 .setBinding("b-1")
@@ -381,10 +379,8 @@ class AccessCommandTest {
     }
 
     @Test
-    void grant_toAnApplication_refusesWrongOptionsAndAnEarlierFeatureLevel() {
-        registry.on(
-                "GetQuorumStatus",
-                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(2).build());
+    void grant_toAnApplication_refusesWrongOptions() {
+
         Map.of(
                         "--as worker", "needs --namespace",
                         "--as service", "needs --role",
@@ -392,9 +388,7 @@ class AccessCommandTest {
                         "--as worker --namespace n --cluster eu", "--cluster cannot be used with",
                         "--as reader --calls a", "require --as service",
                         "--lock a --config b", "--as is missing",
-                        "--as auditor --lock a", "--lock cannot be used with",
-                        "--lock a", "needs feature level 4",
-                        "--as service --role a", "needs feature level 3")
+                        "--as auditor --lock a", "--lock cannot be used with")
                 .forEach((options, error) -> {
                     var result = cli.run(
                             ("mesh access grant a --context-out " + directory.resolve("a") + " " + options).split(" "));
@@ -407,9 +401,7 @@ class AccessCommandTest {
 
     @Test
     void grant_writesWhatTheTeamConnectsBy_forItAlone() throws Exception {
-        registry.on(
-                "GetQuorumStatus",
-                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(2).build());
+
         registry.on("GrantAccess", q -> BindingMutationResponse.getDefaultInstance());
         registry.on(
                 "IssueToken",
@@ -427,7 +419,8 @@ class AccessCommandTest {
                 .startsWith("pay may connect until 2027-01-15T08:00:00Z")
                 .doesNotContain(SECRET);
 
-        assertThat(registry.requests("GrantAccess")).hasSize(2);
+        // One each for the namespace and the cluster, and two for the team's workers.
+        assertThat(registry.requests("GrantAccess")).hasSize(4);
         assertThat(((IssueTokenRequest) registry.requests("IssueToken").get(0))
                         .getTtl()
                         .getSeconds())

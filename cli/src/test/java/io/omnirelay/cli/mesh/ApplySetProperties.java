@@ -44,7 +44,7 @@ class ApplySetProperties {
     void afterAnApply_diffIsEmpty_andASecondApplyWritesNothing(@ForAll long seed) throws Exception {
         Random random = new Random(seed);
         Path directory = Files.createTempDirectory("apply-set");
-        try (DomainRegistry registry = new DomainRegistry(directory).upgraded()) {
+        try (DomainRegistry registry = new DomainRegistry(directory)) {
             for (int commit = 0; commit < COMMITS; commit++) {
                 String files = files(random);
                 Cli cli = registry.cli(directory).reading(files.getBytes(StandardCharsets.UTF_8));

@@ -124,7 +124,7 @@ class ApplySetTest extends ApplyFixture {
     void recordThatAppearsJustBeforeItsNameIsDropped_isStillPruned() {
         piped(PRUNE, services("one", "late"));
         mesh("services delete late --yes");
-        before("PatchConfig", () -> piped(PRUNE, services("one", "late")));
+        before("PutConfig", () -> piped(PRUNE, services("one", "late")));
 
         assertThat(piped(PRUNE, services("one")).out()).contains("another apply has changed the set a");
         assertThat(piped(PRUNE, services("one")).out()).startsWith("- service late");

@@ -119,8 +119,8 @@ class BackupTest {
 
     @BeforeEach
     void start() throws Exception {
-        first = new DomainRegistry(directory.resolve("first")).upgraded();
-        second = new DomainRegistry(directory.resolve("second")).upgraded();
+        first = new DomainRegistry(directory.resolve("first"));
+        second = new DomainRegistry(directory.resolve("second"));
     }
 
     @AfterEach

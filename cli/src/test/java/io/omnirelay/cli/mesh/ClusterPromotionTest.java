@@ -21,7 +21,7 @@ class ClusterPromotionTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        registry = new DomainRegistry(directory).upgraded();
+        registry = new DomainRegistry(directory);
         cli = registry.cli(directory);
         Path mesh = Files.writeString(directory.resolve("mesh.yaml"), """
                 apiVersion: meshkit.io/v1

@@ -3,20 +3,15 @@ package io.omnirelay.cli.mesh;
 import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_ACTIVE;
 import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_CORDONED;
 import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_DRAINED;
-import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_DRAINING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
-import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.ListWorkersResponse;
-import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.Peer;
-import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardStatus;
@@ -175,32 +170,6 @@ class DrainCommandTest {
         Cli.Result result = drain("w-1", "--yes");
         assertThat(result.exitCode()).isEqualTo(6);
         assertThat(result.err()).contains("returned to service");
-    }
-
-    @Test
-    void drain_beforeTheUpgradeIsFinalized_isThatOfTheFormerVersion() {
-        registry.on("DrainPeer", q -> {
-            DrainPeerRequest request = (DrainPeerRequest) q;
-            if (request.getHandOver()) {
-                throw RegistryException.of(ErrorCode.PRECONDITION_FAILED, "from feature level 2 on", "finalize");
-            }
-            return PeerMutationResponse.newBuilder()
-                    .setPeer(Peer.newBuilder().setId("w-1").setAdminState(PEER_ADMIN_STATE_DRAINING))
-                    .setResult(MutationResult.newBuilder().setChanged(true).setRevision(7))
-                    .build();
-        });
-        registry.on(
-                "GetQuorumStatus",
-                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(1).build());
-        Cli.Result result = drain("w-1", "--yes");
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.out()).contains("peer w-1: changed, revision 7").contains("draining");
-        assertThat(result.err()).contains("omnirelay mesh peers drain w-1 --complete");
-
-        registry.on(
-                "GetQuorumStatus",
-                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(2).build());
-        assertThat(drain("w-1", "--yes").err()).contains("from feature level 2 on");
     }
 
     @Test

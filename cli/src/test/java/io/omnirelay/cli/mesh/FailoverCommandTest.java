@@ -108,16 +108,6 @@ class FailoverCommandTest {
     }
 
     @Test
-    void promote_whereRegionsCannotBeListed_promotesTheCluster() {
-        registry.on("ListRegions", q -> {
-            throw RegistryException.of(ErrorCode.NOT_FOUND, "no such verb", "");
-        });
-
-        assertThat(run(PROMOTE).exitCode()).isZero();
-        assertThat(registry.requests("PromoteCluster")).hasSize(1);
-    }
-
-    @Test
     void rejoin_whenTheHistoryLacksChanges_savesAllPages_andDropsNothing() {
         registry.on(
                 "GetReplicationStatus",

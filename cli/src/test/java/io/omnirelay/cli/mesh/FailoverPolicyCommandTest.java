@@ -23,7 +23,7 @@ class FailoverPolicyCommandTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        registry = new DomainRegistry(directory).upgraded();
+        registry = new DomainRegistry(directory);
         registry.server().on("GetReplicationStatus", q -> GetReplicationStatusResponse.getDefaultInstance());
         guardAllows(2);
         cli = registry.cli(directory);

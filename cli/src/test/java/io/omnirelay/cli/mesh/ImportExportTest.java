@@ -118,7 +118,7 @@ class ImportExportTest {
         assertThat(result.out()).isEqualTo("6 created, 0 changed, 0 unchanged, 0 failed, import id i\n");
         assertThat(changes())
                 .containsExactly(
-                        "CreateCluster", "CreateCluster", "RegisterPeer", "RegisterPeer", "UpsertShard", "PatchConfig");
+                        "CreateCluster", "CreateCluster", "RegisterPeer", "RegisterPeer", "UpsertShard", "PutConfig");
         CreateClusterRequest first = (CreateClusterRequest)
                 registry.server().requests("CreateCluster").getFirst();
         assertThat(first.getCluster().getId()).isEqualTo("eu");
@@ -140,8 +140,9 @@ class ImportExportTest {
     @Test
     void import_again_changesNothing() {
         importing();
+        long revision = registry.revision();
         assertThat(importing("--json").out()).contains("\"unchanged\": 6").contains("\"created\": 0");
-        assertThat(changes()).hasSize(6);
+        assertThat(registry.revision()).isEqualTo(revision);
     }
 
     @Test
@@ -162,6 +163,7 @@ class ImportExportTest {
     @Test
     void import_existingThatDiffers_failsSkipsOrUpdates_whateverItsKind() throws Exception {
         importing();
+        long revision = registry.revision();
         Files.writeString(
                 file,
                 MESH.replace("region: us-east-1", "region: us-west-1")
@@ -179,7 +181,7 @@ class ImportExportTest {
                 .contains(
                         "failed: config mesh: ALREADY_EXISTS: the record already exists, and differs in document.limits.rps");
         assertThat(importing("--skip-existing").out()).contains("2 unchanged, 4 skipped, 0 failed");
-        assertThat(changes()).hasSize(6);
+        assertThat(registry.revision()).isEqualTo(revision);
 
         assertThat(importing("--upsert").out()).contains("4 changed, 2 unchanged, 0 failed");
         assertThat(peer("p-1").getMeshVersion()).isEqualTo("2.0");
@@ -236,7 +238,8 @@ class ImportExportTest {
         assertThat(tried.get()).isLessThan(1_000);
 
         registry.server().on("RegisterPeer", registry::answer);
-        assertThat(importing("--import-id", "i").out()).contains("1900 created, 0 changed, 100 unchanged, 0 failed");
+        // The registry repeats its answers for the first hundred.
+        assertThat(importing("--import-id", "i").out()).contains("2000 created, 0 changed, 0 unchanged, 0 failed");
     }
 
     @Test
@@ -296,15 +299,15 @@ class ImportExportTest {
             assertThat(cli.run("mesh", "export", "--output", format, "-o", exported.toString())
                             .exitCode())
                     .isZero();
-            Cli.Result again = cli.run("mesh", "import", exported.toString(), "--import-id", "i");
-            assertThat(again.out()).isEqualTo("0 created, 0 changed, 6 unchanged, 0 failed, import id i\n");
+            Cli.Result again = cli.run("mesh", "import", exported.toString(), "--import-id", format);
+            assertThat(again.out())
+                    .isEqualTo("0 created, 0 changed, 6 unchanged, 0 failed, import id " + format + "\n");
             assertThat(Files.readString(exported)).doesNotContain("modRevision");
         }
     }
 
     @Test
     void export_keepsEndpointsAndCallPolicies() throws Exception {
-        registry.upgraded();
         assertThat(cli.run("mesh", "peers", "create", "db", "--endpoint", "tcp=h:1", "--endpoint", "https=h:2")
                         .exitCode())
                 .isZero();
@@ -356,7 +359,6 @@ class ImportExportTest {
 
     @Test
     void upsert_replacesATextDocument() throws Exception {
-        registry.upgraded();
         String mesh = "apiVersion: meshkit.io/v1\nkind: Mesh\nconfig: [{name: a, text: {format: text, content: %s}}]";
         Files.writeString(file, mesh.formatted("first"));
         assertThat(importing().out()).contains("1 created");

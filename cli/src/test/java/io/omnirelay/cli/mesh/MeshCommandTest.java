@@ -403,23 +403,24 @@ class MeshCommandTest {
                         .setReadInfo(ReadInfo.newBuilder().setRevision(42))
                         .build());
         assertThat(cli.run("mesh", "peers", "get", "a", "-v").err())
-                .matches("GetPeer: node=node-1 protocol=h2 transport=grpc encoding=protobuf ms=[0-9.]+ attempts=1"
-                        + " revision=42 downgrade=policy \\(no HTTPS port is known\\)\n");
+                .matches(
+                        "WhoAmI: .*\nGetPeer: node=node-1 protocol=h2 transport=grpc encoding=protobuf ms=[0-9.]+ attempts=1"
+                                + " revision=42 downgrade=policy \\(no HTTPS port is known\\)\n");
         assertThat(cli.run("mesh", "peers", "get", "a", "-v", "--transport", "grpc")
                         .err())
-                .startsWith("GetPeer: node=node-1 ")
+                .contains("\nGetPeer: node=node-1 ")
                 .doesNotContain("downgrade");
         assertThat(cli.run("mesh", "peers", "cordon", "a", "-v", "--request-id", "mine")
                         .err())
                 .contains("requestId=mine revision=42");
-        assertThat(cli.run("mesh", "peers", "list", "-v").err().lines())
+        assertThat(cli.run("mesh", "peers", "list", "-v").err().lines().skip(1))
                 .hasSize(2)
                 .allMatch(line -> line.startsWith("ListPeers: node=node-1 "));
         registry.on("GetPeer", q -> {
             throw RegistryException.of(ErrorCode.NOT_FOUND, "peer x does not exist", "");
         });
         assertThat(cli.run("mesh", "peers", "get", "x", "-v").err())
-                .startsWith("GetPeer: error=NOT_FOUND node=node-1 protocol=h2 ");
+                .contains("\nGetPeer: error=NOT_FOUND node=node-1 protocol=h2 ");
     }
 
     @Test

@@ -20,7 +20,7 @@ class QuarantineCommandTest {
 
     @BeforeEach
     void start() throws Exception {
-        registry = new DomainRegistry(directory.resolve("registry")).upgraded();
+        registry = new DomainRegistry(directory.resolve("registry"));
         file = directory.resolve("mesh.yaml").toString();
         ok("mesh", "peers", "create", "p");
     }

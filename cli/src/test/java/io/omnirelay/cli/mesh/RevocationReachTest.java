@@ -13,7 +13,6 @@ import io.meshkit.v1.ListTokensResponse;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RevokeCertificatesResponse;
 import io.meshkit.v1.RevokeTokenRequest;
-import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
 import java.nio.file.Path;
@@ -43,9 +42,7 @@ class RevocationReachTest {
                         .addRegions(Region.newBuilder().setName("eu"))
                         .addRegions(Region.newBuilder().setName("us"))
                         .build());
-        registry.on(
-                "WhoAmI",
-                q -> WhoAmIResponse.newBuilder().setCredentialId("own").build());
+        registry.on("WhoAmI", q -> FakeRegistry.caller().setCredentialId("own").build());
         registry.on(
                 "ListBindings",
                 q -> ListBindingsResponse.newBuilder()

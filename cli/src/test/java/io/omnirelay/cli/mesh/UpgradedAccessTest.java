@@ -3,7 +3,6 @@ package io.omnirelay.cli.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.ListServicesResponse;
@@ -11,17 +10,14 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Service;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Grants and limits on a quorum that has run an earlier release. */
+/** Grants on a quorum that has run an earlier release. */
 class UpgradedAccessTest {
     @TempDir
     Path directory;
@@ -40,17 +36,11 @@ class UpgradedAccessTest {
         registry.close();
     }
 
-    private void atLevel(int level) {
-        registry.on(
-                "GetQuorumStatus",
-                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(level).build());
-    }
-
     /** The open service was created at revision 10. An upgrade at revision 0 is not in the history. */
     @ParameterizedTest
-    @CsvSource({"3, 0, 1, true", "4, 20, 1, true", "4, 0, 20, true", "4, 5, 1, false", "4, 0, 1, false"})
-    void firstRoleGrant_isRefusedOnlyForAnOpenServiceOfLevel4(int level, long upgrade, long oldest, boolean granted) {
-        atLevel(level);
+    @CsvSource({"20, 1, true", "0, 20, true", "5, 1, false", "0, 1, false"})
+    void firstRoleGrant_isRefusedOnlyForAnOpenServiceFromAfterTheUpgrade(long upgrade, long oldest, boolean granted) {
+
         Service open = Service.newBuilder()
                 .setName("pay")
                 .setLabelSelector("app=pay")
@@ -74,28 +64,5 @@ class UpgradedAccessTest {
         assertThat(result.err()).contains("by labels alone: pay", "mesh services restrict");
         assertThat(result.exitCode() == 0).isEqualTo(granted);
         assertThat(registry.requests("GrantAccess")).hasSize(granted ? 1 : 0);
-    }
-
-    @Test
-    void limitThatAnEarlierReleaseWouldIgnore_isNotSent() throws Exception {
-        atLevel(3);
-        Files.writeString(directory.resolve("mesh.yaml"), """
-                apiVersion: meshkit.io/v1
-                kind: Mesh
-                services: [{name: pay, labelSelector: app=pay, roles: [a, b]}]
-                bindings: [{id: b, principal: p, role: mesh.operate, locks: [report]}]
-                """);
-
-        for (String line : List.of(
-                "mesh services restrict pay --cluster eu",
-                "mesh shards rebalance policy restrict cache --peer-role cache",
-                "mesh import " + directory.resolve("mesh.yaml"))) {
-            Cli.Result result = cli.run(line.split(" "));
-            assertThat(result.exitCode()).as(line).isNotZero();
-            assertThat(result.out() + result.err()).as(line).contains("need feature level 4");
-        }
-        assertThat(registry.calls())
-                .extracting(FakeRegistry.Call::method)
-                .doesNotContain("PutService", "PutRebalancePolicy", "GrantAccess");
     }
 }

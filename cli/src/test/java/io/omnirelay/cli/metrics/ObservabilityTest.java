@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.server.observe.MetricFamilies;
 import io.meshkit.server.observe.MetricFamily;
-import io.meshkit.server.observe.MetricFamily.Former;
 import io.meshkit.server.observe.MetricFamily.Type;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Alerts and dashboards ask for metrics and labels that a node has; the docs name none by its former name. {@link
+ * Alerts and dashboards ask for metrics and labels that a node has, and so do the docs. {@link
  * RunningMetrics} holds the table of metrics to a running quorum, and {@code .ci/checks/alerts} has Prometheus evaluate them.
  */
 class ObservabilityTest {
@@ -132,14 +131,8 @@ class ObservabilityTest {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void docs_useNoFormerName(Path page) throws IOException {
-        Set<String> former = MetricFamilies.ALL.stream()
-                .map(MetricFamily::former)
-                .filter(Objects::nonNull)
-                .map(Former::name)
-                .collect(Collectors.toSet());
+    void docs_nameOnlyRaftMetricsThatExist(Path page) throws IOException {
         assertThat(METRIC.matcher(Files.readString(page)).results().map(name -> name.group(1)))
-                .noneMatch(former::contains)
                 .noneMatch(name -> name.startsWith("meshkit_raft_") && !name.endsWith("_") && family(name) == null);
     }
 }

@@ -18,14 +18,11 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /** Compares the names, types and labels that a running quorum exports with the table of metrics. */
 public final class RunningMetrics {
-    private static final Pattern FORMER =
-            Pattern.compile("(?m)^# HELP (\\S+) (?:Former name of|Apache Ratis metric without).*");
 
     private static final Pattern LABEL = Pattern.compile("([a-z_]+)=\"");
     private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
@@ -44,7 +41,7 @@ public final class RunningMetrics {
         tls.init(null, new TrustManager[] {trust}, null);
         String token = Files.readString(quorum.resolve("admin.token")).strip();
         Set<String> now = new TreeSet<>();
-        Set<String> former = new TreeSet<>();
+
         try (HttpClient client = HttpClient.newBuilder().sslContext(tls).build()) {
             for (int port : ports) {
                 HttpRequest request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + "/metrics"))
@@ -53,14 +50,13 @@ public final class RunningMetrics {
                 HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
                 assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
                 now.addAll(facts(response.body()));
-                former.addAll(formerNames(response.body()));
             }
         }
-        assertInTable(now, former);
+        assertInTable(now);
     }
 
     /** Every number has its row in the table, and every number of the Raft library that the table names is there. */
-    private static void assertInTable(Set<String> now, Set<String> former) {
+    private static void assertInTable(Set<String> now) {
         Set<String> table = new TreeSet<>();
         Set<String> always = new TreeSet<>();
         for (MetricFamily family : MetricFamilies.ALL) {
@@ -74,11 +70,7 @@ public final class RunningMetrics {
             }
         }
         assertThat(now).containsAll(always);
-        assertThat(now).filteredOn(line -> !former.contains(name(line))).isSubsetOf(table);
-    }
-
-    private static Set<String> formerNames(String answer) {
-        return FORMER.matcher(answer).results().map(help -> help.group(1)).collect(Collectors.toSet());
+        assertThat(now).isSubsetOf(table);
     }
 
     /** Returns a line for the type of each metric, and one for each of its labels. */
@@ -97,9 +89,5 @@ public final class RunningMetrics {
             }
         }
         return facts;
-    }
-
-    private static String name(String line) {
-        return line.substring(0, line.indexOf(' '));
     }
 }

@@ -3,8 +3,10 @@ package io.omnirelay.cli.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.TransferLeadershipResponse;
@@ -74,8 +76,8 @@ class RestartCommandTest {
                 .setNode(node)
                 .setReady(!sick.contains(node))
                 .setLeader(leader)
-                .setFeatureLevel(1)
-                .setFeatureLevelMax(2);
+                .setFeatureLevel(FeatureLevel.OLDEST_SERVED)
+                .setFeatureLevelMax(FeatureLevel.NEWEST);
         status.getUptimeBuilder().setSeconds(restarted().contains(node + " on 127.0.0.1") ? 0 : DAY_SECONDS);
         endpoints
                 .values()
@@ -121,6 +123,25 @@ class RestartCommandTest {
                 .containsSubsequence(
                         "node-3 restarted", "node-1 transferred leadership to node-3\n", "node-1 restarted")
                 .endsWith("omnirelay quorum upgrade finalize\n");
+    }
+
+    @Test
+    void besideAMemberThatIsTooOld_noneIsTouched() {
+        members.get("node-3")
+                .on(
+                        "GetQuorumStatus",
+                        request -> ((GetQuorumStatusResponse) status("node-3"))
+                                .toBuilder()
+                                        .setVersion("0.5.0")
+                                        .setFeatureLevel(5)
+                                        .setFeatureLevelMax(5)
+                                        .build());
+
+        Cli.Result refused = run("upgrade", "--exec", script());
+
+        assertThat(refused.exitCode()).isEqualTo(ErrorCode.PRECONDITION_FAILED.exitCode());
+        assertThat(refused.err()).contains("node-3 runs version 0.5.0", "Stop all members");
+        assertThat(restarted()).isEmpty();
     }
 
     @Test

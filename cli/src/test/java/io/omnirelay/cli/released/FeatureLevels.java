@@ -24,6 +24,10 @@ record FeatureLevels(int newest, Map<String, Integer> behaviours) {
     static FeatureLevels now() {
         Map<String, Integer> constants = new TreeMap<>();
         for (Field field : FeatureLevel.class.getFields()) {
+            // These say which levels a version serves, which may change. They name no behaviour.
+            if (field.getName().startsWith("OLDEST_SERVED")) {
+                continue;
+            }
             try {
                 constants.put(field.getName(), field.getInt(null));
             } catch (IllegalAccessException e) {

@@ -31,10 +31,10 @@ class ReleasedBackupIT {
                     .containsExactly("full.backup", "more.backup", "more.backup");
         }
         try (NewQuorum quorum = new NewQuorum(scratch)) {
-            quorum.ok("mesh", "snapshot", "verify", release.backups().toString());
+            quorum.ok("mesh", "backup", "verify", release.backups().toString());
             quorum.up();
 
-            quorum.ok("mesh", "snapshot", "restore", release.backups().toString(), "--timeout", "60s");
+            quorum.ok("mesh", "backup", "restore", release.backups().toString(), "--timeout", "60s");
 
             Json.parse(quorum.ok("mesh", "export", "--json")).assertSaysAll(release.export());
             quorum.ok("mesh", "audit", "verify");

@@ -5,7 +5,6 @@ import com.google.gson.JsonPrimitive;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.client.Outcome;
 import io.meshkit.jepsen.generator.Op;
@@ -13,14 +12,12 @@ import io.meshkit.jepsen.history.EventType;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.ConfigServiceGrpc;
-import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.LeadershipServiceGrpc;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ResignRequest;
 import java.util.List;
 import java.util.Random;
@@ -48,7 +45,6 @@ final class LockWorkload implements Workload {
     private final int lockCount;
     private final ConcurrentMap<String, HeldLock> lockByHolder = new ConcurrentHashMap<>();
     private long counter;
-    private volatile boolean sharesIds;
 
     /**
      * The lock that a client holds or last held.
@@ -70,15 +66,6 @@ final class LockWorkload implements Workload {
     @Override
     public String name() {
         return "lock";
-    }
-
-    /** Older feature levels let a campaign replace the holder that has its id, so there the ids must be unique. */
-    @Override
-    public void setUp(NodeClient client) {
-        sharesIds =
-                client.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance())
-                                .getFeatureLevel()
-                        >= FeatureLevel.SEPARATE_CAMPAIGNS;
     }
 
     @Override
@@ -217,8 +204,8 @@ final class LockWorkload implements Workload {
     }
 
     /** Half of all holders share each id, as the old and the new processes of a deployment do. */
-    private String candidateId(Op op) {
-        return sharesIds ? "app-" + Math.floorMod(holder(op).hashCode(), 2) : holder(op);
+    private static String candidateId(Op op) {
+        return "app-" + Math.floorMod(holder(op).hashCode(), 2);
     }
 
     private static String holder(Op op) {

@@ -2,13 +2,10 @@ package io.meshkit.domain;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessGate;
-import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.RecordReferences;
 import io.meshkit.domain.leadership.Fencing;
 import io.meshkit.domain.policies.PolicyGate;
 import io.meshkit.domain.rows.Tables;
@@ -142,30 +139,6 @@ public final class RegistryStateMachine {
      */
     public CommandOutcome dryRun(StoreView view, Command command, long nowMs, boolean allowExpensive) {
         return readOnlyApplier(view, nowMs).dryRun(toRequest(command), allowExpensive);
-    }
-
-    /**
-     * Returns true if a valid command is certain not to exceed the work limit per command, which bounds its cost on the
-     * apply thread, and to have a small response.
-     */
-    public static boolean isKnownToBeCheap(StoreView view, Command command) {
-        Message operation = Commands.operation(command);
-        // Internal commands and admin RPCs have no work limit.
-        if (!Budget.isLimited(operation)) {
-            return true;
-        }
-        // The single record whose size determines the command's cost, or null if there may be several.
-        RecordRef<?> record = onlyRecord(CommandHandlers.forRequest(operation), operation);
-        if (record == null) {
-            return false;
-        }
-        byte[] row = view.get(Tables.RECORDS, record.key());
-        return row == null || row.length <= RecordReferences.INLINE_BYTES_MAX;
-    }
-
-    @SuppressWarnings("unchecked")
-    private static <Q extends Message> @Nullable RecordRef<?> onlyRecord(CommandHandler<Q> handler, Message operation) {
-        return handler.onlyRecord((Q) operation);
     }
 
     /**

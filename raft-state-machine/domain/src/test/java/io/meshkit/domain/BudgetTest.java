@@ -127,8 +127,7 @@ class BudgetTest {
                     .addOperations(TransactionOperation.newBuilder().setRegisterPeer(Make.register("p")))
                     .build();
             Command command = registry.identified(Commands.wrap(request, "alice"));
-            assertThat(RegistryStateMachine.isKnownToBeCheap(registry.store, command))
-                    .isFalse();
+
             assertThat(registry.dryRun(request).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
 
             Registry.Answer answer = registry.apply(command);

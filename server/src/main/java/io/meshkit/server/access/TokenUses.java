@@ -2,7 +2,6 @@ package io.meshkit.server.access;
 
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.TokenKind;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RecordTokenUseRequest;
@@ -57,15 +56,14 @@ public final class TokenUses {
     record Batch(RecordTokenUseRequest request, Map<String, Long> uses) {}
 
     /**
-     * Returns the uses to write, split into requests that each fit into one command. Returns none until the cluster's
-     * feature level (its agreed behaviour version) supports the command, or while access control has never been
-     * configured.
+     * Returns the uses to write, split into requests that each fit into one command. Returns none while access
+     * control has never been configured.
      */
     List<Batch> dueBatches(StoreView view) {
         long now = nanoClock.getAsLong();
         skipUntilNanos.values().removeIf(until -> until - now <= 0);
         List<Batch> due = new ArrayList<>();
-        if (StateMeta.featureLevel(view) < FeatureLevel.TOKEN_USE || StateMeta.accessRevision(view) == 0) {
+        if (StateMeta.accessRevision(view) == 0) {
             return due;
         }
         RecordTokenUseRequest.Builder request = RecordTokenUseRequest.newBuilder();

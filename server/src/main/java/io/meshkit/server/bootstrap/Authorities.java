@@ -4,7 +4,6 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.RecordedAuthorities;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.policies.PolicyHandlers;
 import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.raft.Member;
@@ -78,14 +77,6 @@ public final class Authorities {
 
     LocalAuthorities localAuthorities() {
         return localAuthorities;
-    }
-
-    /**
-     * Returns true if members share their CA keys. Sharing begins only once the rolling upgrade that introduces it is
-     * finalized, so that operators can opt out first.
-     */
-    boolean isEnabled() {
-        return replica.featureLevel() >= FeatureLevel.AUTHORITIES;
     }
 
     /** Returns the ids of the policies that require approvals for new tokens or certificates. */
@@ -184,9 +175,7 @@ public final class Authorities {
 
     /** Fetches the CAs and keys that this member lacks. A failure is logged, and reported until an attempt succeeds. */
     void synchronize() {
-        if (!isEnabled()) {
-            return;
-        }
+
         List<MemberAuthorities> reports = reports(ReportMode.CURRENT, SYNCHRONIZE_TIMEOUT_MS / 2);
         List<AuthorityRecord> knownCas = recorder.recordedCas();
         for (MemberAuthorities report : reports) {

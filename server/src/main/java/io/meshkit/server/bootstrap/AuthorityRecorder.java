@@ -4,7 +4,6 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.access.RecordedAuthorities;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
@@ -40,7 +39,7 @@ record AuthorityRecorder(Replica replica) {
      * @throws RegistryException if the entry is not committed
      */
     void record(MemberAuthorities localReport) {
-        if (!replica.isLeader() || replica.featureLevel() < FeatureLevel.RECORDED_AUTHORITIES) {
+        if (!replica.isLeader()) {
             return;
         }
         List<AuthorityRecord> recordedCas = recordedCas();

@@ -68,9 +68,7 @@ public record AuthorityRpcHandlers(
                 step -> auditStep(principal, "CA rotation: " + step + reason, deadline),
                 deadline);
         requireValid(newCa);
-        if (!authorities.isEnabled()) {
-            throw BootstrapErrors.rotationNeedsUpgrade();
-        }
+
         RotateAuthorityResponse.Builder response = RotateAuthorityResponse.newBuilder();
         try {
             switch (request.getStep()) {

@@ -4,7 +4,6 @@ import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.NodeId;
 import io.meshkit.v1.MemberAuthorities;
 import io.omnirelay.internal.files.FileErrors;
@@ -211,13 +210,12 @@ final class BootstrapErrors {
                         + " every node and to the clients' CA files, or retry on another node.");
     }
 
-    static RegistryException lastIssuer(NodeId leavingMember, List<CaKind> lostKeys, boolean isSharingEnabled) {
+    static RegistryException lastIssuer(NodeId leavingMember, List<CaKind> lostKeys) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "without " + leavingMember
                         + ", no running member could issue or renew certificates: none has the key of the "
                         + lostKeys.stream().map(kind -> kind.displayName).collect(Collectors.joining(" or the "))
-                        + (isSharingEnabled ? "" : "; members share keys once the upgrade is finalized")
                         + ". See omnirelay quorum ca status, or repeat with --force",
                 "Start another member that has the key, or give the key to a running one."
                         + " If the key is lost, use --force, then replace the CA:"
@@ -334,13 +332,6 @@ final class BootstrapErrors {
     }
 
     // Rotations that cannot proceed
-
-    static RegistryException rotationNeedsUpgrade() {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "rotating a CA needs feature level " + FeatureLevel.AUTHORITIES,
-                "Upgrade all members, then run: omnirelay quorum upgrade finalize --yes");
-    }
 
     static RegistryException caFilesNotUpdated(String node, IOException cause) {
         return RegistryException.of(

@@ -27,7 +27,7 @@ public record LastIssuerGuard(Authorities authorities) implements IssuerGuard {
         List<CaKind> lostKeys =
                 keysLostWithout(leavingMember, authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST));
         if (!lostKeys.isEmpty()) {
-            throw BootstrapErrors.lastIssuer(leavingMember, lostKeys, authorities.isEnabled());
+            throw BootstrapErrors.lastIssuer(leavingMember, lostKeys);
         }
     }
 
@@ -36,10 +36,7 @@ public record LastIssuerGuard(Authorities authorities) implements IssuerGuard {
                 .collect(Collectors.partitioningBy(report -> report.getNode().equals(leavingMember.value())));
         List<MemberAuthorities> remainingReports = byLeaving.getOrDefault(false, List.of());
         List<MemberAuthorities> leavingReports = byLeaving.getOrDefault(true, List.of());
-        if (!authorities.isEnabled() && reports.stream().anyMatch(LastIssuerGuard::isUnreachable)) {
-            // During an upgrade, a member of an earlier version cannot report its keys, so allow the removal.
-            return List.of();
-        }
+
         // A key is lost if only the leaving member has it. If that member is unreachable, assume that it has the key of
         // every CA that the others trust.
         return CaKind.ISSUING.stream()

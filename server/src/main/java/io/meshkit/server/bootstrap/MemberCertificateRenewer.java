@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
@@ -173,28 +172,18 @@ final class MemberCertificateRenewer {
         if (storedRecord != null) {
             // Serves the registry-issued certificate on the client port too, if clients will accept it.
             clientPort.install(currentCertificate);
-        } else if (replica.featureLevel() < FeatureLevel.FIRST_CERTIFICATES) {
-            // Some members run an older release, which rejects the renewal of an initial certificate. Each attempt
-            // would only add a log entry.
-            return;
         }
         if (!serial.equals(dueSerial)) {
             dueSerial = serial;
             dueMs = dueMs(certificateRecord);
             expiryMs = Times.unixMs(certificateRecord.getExpiresAt());
         }
-        boolean supportsRotation = replica.featureLevel() >= FeatureLevel.AUTHORITIES;
+
         // The client port's separate certificate, if it has one that the renewed certificate will replace.
-        Optional<X509Certificate> clientPortCertificate =
-                supportsRotation ? clientPort.replaceableCertificate() : Optional.empty();
-        Optional<String> earlyRenewalReason = supportsRotation
-                ? new EarlyRenewal(config)
-                        .reason(
-                                currentCertificate,
-                                clientPortCertificate,
-                                issuer.get().map(CurrentIssuer::certificate))
-                        .filter(reason -> !reason.equals(lastEarlyReason))
-                : Optional.empty();
+        Optional<X509Certificate> clientPortCertificate = clientPort.replaceableCertificate();
+        Optional<String> earlyRenewalReason = new EarlyRenewal(config)
+                .reason(currentCertificate, clientPortCertificate, issuer.get().map(CurrentIssuer::certificate))
+                .filter(reason -> !reason.equals(lastEarlyReason));
         if (earlyRenewalReason.isPresent() || clockMs.getAsLong() >= dueMs) {
             renew(
                     currentCertificate,

@@ -7,7 +7,6 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.clock.CheckedClock;
@@ -61,12 +60,7 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
         }
         long aheadMs = logTimeMs() - timeMs;
         boolean needsRewind = aheadMs > CheckedClock.TOLERANCE_MS;
-        if (needsRewind && replica.featureLevel() < FeatureLevel.REWIND) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "cannot repair the clock: moving the quorum's time back needs feature level " + FeatureLevel.REWIND,
-                    "Upgrade all members, then run: omnirelay quorum upgrade finalize --yes");
-        }
+
         RepairClockResponse.Builder response = RepairClockResponse.newBuilder().setTime(Times.timestamp(timeMs));
         if (needsRewind) {
             response.setLogTimeMovedBack(Durations.fromMillis(aheadMs));

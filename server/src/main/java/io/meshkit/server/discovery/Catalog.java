@@ -67,7 +67,6 @@ public final class Catalog {
     private final Map<String, ServiceMembers> membersByRole = new HashMap<>();
     private final CatalogLimit limit;
     private ClusterSummaries clusters = new ClusterSummaries();
-    private int featureLevel;
     private volatile long revision;
 
     public Catalog() {
@@ -89,7 +88,7 @@ public final class Catalog {
     /** Returns the service with this lower-case DNS label, as DNS advertises it. */
     public @Nullable ResolvedService serviceInDns(String label) {
         ResolvedService service = byDnsName.get(label);
-        return service == null ? null : service.advertised();
+        return service == null ? null : service.orWithSuspects();
     }
 
     /** Returns all services, sorted by name. */
@@ -133,8 +132,8 @@ public final class Catalog {
         } while (limit.leftOutCount() < leftOutCount);
         limit.logEvictions();
         changes.clusters.forEach(clusters::forget);
-        if (changes.rebuildAll || changes.featureLevelChanged) {
-            featureLevel = StateMeta.featureLevel(view);
+        if (changes.rebuildAll) {
+
             changed.addAll(resolvedServices.keySet());
         } else if (!changes.clusters.isEmpty()) {
             services().stream()
@@ -317,10 +316,9 @@ public final class Catalog {
                 : new ResolvedService(
                         members.service(),
                         members.instances.values(),
-                        instances -> clusters.order(view, instances, featureLevel),
+                        instances -> clusters.order(view, instances),
                         members.holders(),
-                        isNameTaken(view, name),
-                        featureLevel);
+                        isNameTaken(view, name));
         ResolvedService previous =
                 current == null ? resolvedServices.remove(name) : resolvedServices.put(name, current);
         if (current != null && current.hasHostName()) {

@@ -17,7 +17,6 @@ final class CatalogChanges {
     final Set<String> services = new HashSet<>();
     final Set<String> namespaces = new HashSet<>();
     final Set<String> clusters = new HashSet<>();
-    boolean featureLevelChanged;
     boolean rebuildAll;
 
     /** Adds the changes of one applied Raft log entry. */
@@ -52,11 +51,6 @@ final class CatalogChanges {
     }
 
     boolean isEmpty() {
-        return !rebuildAll
-                && !featureLevelChanged
-                && clusters.isEmpty()
-                && peers.isEmpty()
-                && services.isEmpty()
-                && namespaces.isEmpty();
+        return !rebuildAll && clusters.isEmpty() && peers.isEmpty() && services.isEmpty() && namespaces.isEmpty();
     }
 }

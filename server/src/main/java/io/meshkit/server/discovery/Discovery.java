@@ -3,6 +3,7 @@ package io.meshkit.server.discovery;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.services.ServiceKind;
@@ -37,7 +38,6 @@ public final class Discovery implements ApplyListener, AutoCloseable {
     private final Object updateLock = new Object();
     private final Thread thread = Thread.ofPlatform().name("discovery").daemon().unstarted(this::run);
     private CatalogChanges changes = new CatalogChanges();
-    private int featureLevel;
     private volatile boolean active;
     private volatile boolean diverged;
     private volatile Consumer<Set<String>> listener = names -> {};
@@ -80,9 +80,6 @@ public final class Discovery implements ApplyListener, AutoCloseable {
 
     private synchronized void recordChanges(Applied applied) {
         changes.record(applied);
-        // The rules of resolution depend on the feature level.
-        changes.featureLevelChanged |= applied.featureLevel() != featureLevel;
-        featureLevel = applied.featureLevel();
         if (!changes.isEmpty()) {
             notifyAll();
         }
@@ -139,6 +136,9 @@ public final class Discovery implements ApplyListener, AutoCloseable {
             StateMeta.checkNotRestoring(view).ifPresent(error -> {
                 throw new RegistryException(error);
             });
+            if (StateMeta.featureLevel(view) < FeatureLevel.OLDEST_SERVED) {
+                throw DiscoveryErrors.levelNotServed();
+            }
             RegionRow region = RegionStates.row(view);
             // Services and shards are replicated only with peers. Clusters always are, but an outdated cluster state is
             // no reason to withhold peers that no other region has.

@@ -2,6 +2,7 @@ package io.meshkit.server.discovery;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.Check;
 
 /** Creates the errors of service discovery. */
@@ -55,5 +56,12 @@ final class DiscoveryErrors {
                 "cannot list the Prometheus targets: the peer records of the requested services exceed "
                         + (bytesMax >> 20) + " MiB in total",
                 FEWER_SERVICES_HINT);
+    }
+
+    static RegistryException levelNotServed() {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "the quorum has not reached feature level " + FeatureLevel.OLDEST_SERVED + " yet",
+                "To see what it waits for, run: omnirelay quorum status");
     }
 }

@@ -133,7 +133,7 @@ public record ServiceStatuses(
                     .setStopped(stoppedCount)
                     .setSummary(ServiceSummaries.of(resolution))
                     .addAllDown(downEndpoints.toList())
-                    .setEndpoints(resolution.advertised().serving().size())
+                    .setEndpoints(resolution.orWithSuspects().serving().size())
                     .setClients(subscribers.getOrDefault(name, 0))
                     .addAllFindings(holdFindings(resolution, leases))
                     .addAllFindings(ServiceFindings.diagnose(resolution));

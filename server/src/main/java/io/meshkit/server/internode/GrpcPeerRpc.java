@@ -1,7 +1,5 @@
 package io.meshkit.server.internode;
 
-import static io.meshkit.server.internode.UnaryCalls.isUnimplemented;
-
 import io.grpc.CallOptions;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -14,7 +12,6 @@ import io.meshkit.internal.v1.ForwardBatchRequest;
 import io.meshkit.internal.v1.ForwardBatchResponse;
 import io.meshkit.internal.v1.ForwardRequest;
 import io.meshkit.internal.v1.GreetRequest;
-import io.meshkit.internal.v1.GreetResponse;
 import io.meshkit.internal.v1.LeaderLossRequest;
 import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.internal.v1.MembersRequest;
@@ -37,7 +34,6 @@ import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.members.MemberCalls;
 import io.meshkit.server.rpc.LeadershipTransfer;
 import io.meshkit.server.rpc.leader.LeaderCalls;
-import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.Command;
@@ -138,19 +134,9 @@ public final class GrpcPeerRpc
         boolean isBatched = command.getSerializedSize() <= ForwardBatches.COMMAND_BYTES_MAX
                 && (lingerMs > 0 || !(isAlone || isTraced));
         CompletableFuture<CommandOutcome> outcome = isBatched
-                ? forwardInBatch(leader, command, term, timeoutMs, lingerMs)
+                ? batches.forward(leader, command, term, timeoutMs, lingerMs)
                 : forward(leader, command, term, timeoutMs);
         return outcome.whenComplete((result, failure) -> forwardsInFlight.decrementAndGet());
-    }
-
-    /** A leader that is too old for batches gets the command singly. */
-    private CompletableFuture<CommandOutcome> forwardInBatch(
-            NodeId leader, Command command, long term, long timeoutMs, long lingerMs) {
-        Deadline deadline = Deadline.inMs(timeoutMs);
-        return batches.forward(leader, command, term, timeoutMs, lingerMs)
-                .exceptionallyCompose(failure -> isUnimplemented(failure)
-                        ? forward(leader, command, term, deadline.remainingMs())
-                        : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<ForwardBatchResponse> forwardBatch(
@@ -211,14 +197,12 @@ public final class GrpcPeerRpc
     @Override
     public CompletableFuture<FinalizeUpgradeResponse> finalizeUpgrade(
             NodeId leader, FinalizeRequest request, long timeoutMs) {
-        return channels.call(leader, MemberNodeServiceGrpc.getFinishUpgradeMethod(), request, timeoutMs)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        isUnimplemented(failure) ? InternodeErrors.leaderLacksFeatureLevels(leader) : failure));
+        return channels.call(leader, MemberNodeServiceGrpc.getFinishUpgradeMethod(), request, timeoutMs);
     }
 
     /**
      * Sends the history of this node's starts to a member at startup. The member objects if the history shows that this
-     * node's data directory is an outdated copy. A member that is too old for this RPC counts as not objecting.
+     * node's data directory is an outdated copy.
      */
     @Override
     public CompletableFuture<GreetingReply> greet(NodeId member, Incarnations incarnations, long timeoutMs) {
@@ -228,9 +212,6 @@ public final class GrpcPeerRpc
                 .addAllIds(incarnations.ids())
                 .build();
         return channels.call(member, MemberNodeServiceGrpc.getGreetMethod(), request, timeoutMs)
-                .exceptionallyCompose(failure -> isUnimplemented(failure)
-                        ? CompletableFuture.completedFuture(GreetResponse.getDefaultInstance())
-                        : CompletableFuture.failedFuture(failure))
                 .thenApply(response -> new GreetingReply(
                         Optional.of(response.getObjection()).filter(objection -> !objection.isEmpty()),
                         new Acknowledgement(response.getAcknowledgedTerm(), response.getAcknowledgedIndex()),

@@ -9,8 +9,7 @@ import io.meshkit.v1.DiskProblem;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The gRPC client with which a member reports to the others that its data is corrupted. A member of an older version
- * that lacks the RPC counts as returning an empty response.
+ * The gRPC client with which a member reports to the others that its data is corrupted.
  */
 public record GrpcRepairCalls(MemberChannels channels) implements RepairCalls {
 
@@ -18,9 +17,6 @@ public record GrpcRepairCalls(MemberChannels channels) implements RepairCalls {
     public CompletableFuture<ReportDamageResponse> report(NodeId member, DiskProblem problem, long timeoutMs) {
         ReportDamageRequest request =
                 ReportDamageRequest.newBuilder().setProblem(problem).build();
-        return channels.call(member, RepairNodeServiceGrpc.getReportDamageMethod(), request, timeoutMs)
-                .exceptionallyCompose(failure -> UnaryCalls.isUnimplemented(failure)
-                        ? CompletableFuture.completedFuture(ReportDamageResponse.getDefaultInstance())
-                        : CompletableFuture.failedFuture(failure));
+        return channels.call(member, RepairNodeServiceGrpc.getReportDamageMethod(), request, timeoutMs);
     }
 }

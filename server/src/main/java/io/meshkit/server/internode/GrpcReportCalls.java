@@ -1,6 +1,5 @@
 package io.meshkit.server.internode;
 
-import io.grpc.MethodDescriptor;
 import io.meshkit.internal.v1.ReadReportsRequest;
 import io.meshkit.internal.v1.ReadReportsResponse;
 import io.meshkit.internal.v1.ReportNodeServiceGrpc;
@@ -19,18 +18,12 @@ public record GrpcReportCalls(MemberChannels channels) implements ReportCalls {
     @Override
     public CompletableFuture<ReportConfigResponse> storeReports(
             NodeId leader, StoreReportsRequest request, long timeoutMs) {
-        return call(leader, ReportNodeServiceGrpc.getStoreReportsMethod(), request, timeoutMs);
+        return channels.call(leader, ReportNodeServiceGrpc.getStoreReportsMethod(), request, timeoutMs);
     }
 
     @Override
     public CompletableFuture<ReadReportsResponse> readReports(
             NodeId leader, ReadReportsRequest request, long timeoutMs) {
-        return call(leader, ReportNodeServiceGrpc.getReadReportsMethod(), request, timeoutMs);
-    }
-
-    private <Q, R> CompletableFuture<R> call(NodeId leader, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
-        CompletableFuture<R> response = channels.call(leader, method, request, timeoutMs);
-        return response.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                UnaryCalls.isUnimplemented(failure) ? InternodeErrors.leaderLacksConfigReports(leader) : failure));
+        return channels.call(leader, ReportNodeServiceGrpc.getReadReportsMethod(), request, timeoutMs);
     }
 }

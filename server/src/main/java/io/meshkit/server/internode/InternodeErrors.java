@@ -99,21 +99,6 @@ final class InternodeErrors {
                         + " and that no other process uses a member's certificate.");
     }
 
-    static RegistryException leaderLacksFeatureLevels(NodeId leader) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                leader + " is the leader, and its version does not support feature levels",
-                "Upgrade " + leader + " first.");
-    }
-
-    static RegistryException leaderLacksConfigReports(NodeId leader) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "the leader, " + leader + ", runs a version that does not track which config versions"
-                        + " applications have applied",
-                "Upgrade all members.");
-    }
-
     // Checkpoint transfers
 
     static RegistryException checkpointStalled(long timeoutMs) {

@@ -4,7 +4,6 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -42,10 +41,8 @@ final class UnaryCalls {
 
             @Override
             public void onError(Throwable failure) {
-                // Keep the cause only for UNIMPLEMENTED, which callers test for. Lost connections are normal, and their
-                // stack traces are noise.
-                responseFuture.completeExceptionally(new RegistryException(
-                        toErrorDetail(member, failure), isUnimplemented(failure) ? failure : null));
+                // Lost connections are normal, so the cause is dropped: its stack trace is noise.
+                responseFuture.completeExceptionally(new RegistryException(toErrorDetail(member, failure)));
             }
 
             @Override
@@ -58,11 +55,6 @@ final class UnaryCalls {
         Channel traced = CallTrace.current().propagate(channel);
         Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(traced.newCall(method, options), request, observer));
         return responseFuture;
-    }
-
-    /** Returns true if the call failed because the member runs an older version without this RPC. */
-    static boolean isUnimplemented(Throwable failure) {
-        return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
     }
 
     /** Converts the failure, replacing gRPC's timeout message, which names an internal address and has no hint. */

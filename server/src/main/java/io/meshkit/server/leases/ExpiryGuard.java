@@ -1,7 +1,6 @@
 package io.meshkit.server.leases;
 
 import io.meshkit.domain.failover.Renewals;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.leases.HoldTexts;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.v1.LeaseRow;
@@ -30,7 +29,6 @@ final class ExpiryGuard {
     private final RecoveryHold recovery;
     private final UnlimitedHold unlimited;
 
-    private int featureLevel;
     private String releaseReason = "";
     private GuardStatus status = GuardStatus.IDLE;
 
@@ -48,13 +46,9 @@ final class ExpiryGuard {
         this.unlimited = new UnlimitedHold(settings, table, leaseClock);
     }
 
-    void setFeatureLevel(int level) {
-        featureLevel = level;
-    }
-
     /** Returns the longest hold, or 0 if there is no limit. */
     long holdMaxMs() {
-        return featureLevel >= FeatureLevel.BOUNDED_HOLD ? settings.get().guardHoldMaxMs() : 0;
+        return settings.get().guardHoldMaxMs();
     }
 
     /** Returns true if the guard is enabled and its holds have a time limit. */

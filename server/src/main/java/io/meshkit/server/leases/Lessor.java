@@ -119,7 +119,9 @@ public final class Lessor implements ApplyListener {
             unload();
             return;
         }
-        observeAsLeader();
+        if (!observeAsLeader()) {
+            return;
+        }
         if (loadedTerm() != term) {
             load(term);
             return;
@@ -153,18 +155,20 @@ public final class Lessor implements ApplyListener {
         }
     }
 
-    private void observeAsLeader() {
+    /** Returns false if the quorum is at a feature level that is not served, so that nobody can renew a lease. */
+    private boolean observeAsLeader() {
         StateRow state;
         try (StoreSnapshot snapshot = proposer.log().snapshot()) {
             state = StateMeta.row(snapshot);
         }
+        boolean isServed = FeatureLevel.of(state) >= FeatureLevel.OLDEST_SERVED;
         synchronized (this) {
-            guard.setFeatureLevel(FeatureLevel.of(state));
             outages.recordState(state);
-            if (!lastBarrierFailed) {
+            if (isServed && !lastBarrierFailed) {
                 outages.recordAvailable(clock.realNanos());
             }
         }
+        return isServed;
     }
 
     /** Reads the role of every peer that has one. */

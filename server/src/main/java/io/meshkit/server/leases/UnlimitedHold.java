@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The hold that applies below feature level 5, and if an operator chooses it. No peer expires while too many leases are
+ * The hold that applies if an operator chooses it. No peer expires while too many leases are
  * due within one time window, whatever the cause.
  *
  * <p>Once few enough leases are due, it continues as long as renewals keep arriving, for at most one more window.

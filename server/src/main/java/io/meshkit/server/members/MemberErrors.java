@@ -4,6 +4,7 @@ import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
@@ -201,5 +202,32 @@ final class MemberErrors {
                 ErrorCode.PRECONDITION_FAILED,
                 "cannot raise the feature level above " + currentLevel + ": " + String.join("; ", problems),
                 "Upgrade or start those members, or remove them from the quorum. Then retry.");
+    }
+
+    static RegistryException raisingLevel() {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "the quorum is starting, and has not reached feature level " + FeatureLevel.OLDEST_SERVED + " yet",
+                "Retry in a moment. If this persists, run: omnirelay quorum status");
+    }
+
+    static RegistryException membersBlockUpgrade(int level, List<String> problems) {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                levelNotServed(level) + String.join("; ", problems),
+                "Upgrade or start those members, or remove them from the quorum. It then raises its level by itself.");
+    }
+
+    static RegistryException restoreBlocksUpgrade(int level) {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                levelNotServed(level) + "a restore is unfinished",
+                "Start the members with their former version and finish the restore, or create a new quorum from the"
+                        + " backup with: omnirelay quorum recover --help");
+    }
+
+    private static String levelNotServed(int level) {
+        return "the quorum is at feature level " + level + ", and this version serves it only at level "
+                + FeatureLevel.OLDEST_SERVED + " or higher. It cannot raise its level, because ";
     }
 }

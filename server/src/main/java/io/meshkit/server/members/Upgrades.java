@@ -11,6 +11,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
+import io.meshkit.v1.Command;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
@@ -60,7 +61,7 @@ public final class Upgrades {
         int targetLevel = currentLevel == FeatureLevel.NEWEST ? currentLevel : commonLevel(currentLevel);
         MutationOptions options = request.getRequest().getOptions();
         if (targetLevel > currentLevel && !options.getDryRun()) {
-            proposeFeatureLevel(request.getPrincipal(), options, targetLevel, deadline);
+            propose(raiseCommand(request.getPrincipal(), options, targetLevel, version), deadline);
         }
         return FinalizeUpgradeResponse.newBuilder()
                 .setFeatureLevel(targetLevel)
@@ -70,20 +71,36 @@ public final class Upgrades {
 
     /** Returns the highest level that all members support, or throws if it is not above the current one. */
     private int commonLevel(int currentLevel) {
+        Support support = askMembers(currentLevel + 1);
+        if (!support.problems().isEmpty()) {
+            throw MemberErrors.cannotFinalize(currentLevel, support.problems());
+        }
+        return support.commonLevel();
+    }
+
+    /**
+     * What the members support.
+     *
+     * @param commonLevel the highest level that all members that answered support
+     * @param problems one clause for each member that does not answer, or does not support the wanted level
+     */
+    record Support(int commonLevel, List<String> problems) {}
+
+    Support askMembers(int wantedLevel) {
         Map<NodeId, CompletableFuture<MembersResponse>> calls = new LinkedHashMap<>();
         for (Member member : Roster.of(replica).members()) {
             if (!member.id().equals(replica.self())) {
                 calls.put(member.id(), queryMember.apply(member.id(), RPC_TIMEOUT_MS));
             }
         }
-        int highestCommonLevel = FeatureLevel.NEWEST;
+        int commonLevel = FeatureLevel.NEWEST;
         List<String> problems = new ArrayList<>();
         for (Map.Entry<NodeId, CompletableFuture<MembersResponse>> member : calls.entrySet()) {
             try {
                 MembersResponse response = Waits.await(member.getValue(), Deadline.inMs(RPC_TIMEOUT_MS));
                 int supportedLevel = FeatureLevel.ofMember(response.getFeatureLevelMax());
-                highestCommonLevel = Math.min(highestCommonLevel, supportedLevel);
-                if (supportedLevel <= currentLevel) {
+                commonLevel = Math.min(commonLevel, supportedLevel);
+                if (supportedLevel < wantedLevel) {
                     problems.add(member.getKey() + " runs "
                             + (response.getVersion().isEmpty()
                                     ? "an older version"
@@ -94,13 +111,10 @@ public final class Upgrades {
                 problems.add(member.getKey() + " does not answer");
             }
         }
-        if (!problems.isEmpty()) {
-            throw MemberErrors.cannotFinalize(currentLevel, problems);
-        }
-        return highestCommonLevel;
+        return new Support(commonLevel, problems);
     }
 
-    private void proposeFeatureLevel(String principal, MutationOptions callerOptions, int level, Deadline deadline) {
+    static Command raiseCommand(String principal, MutationOptions callerOptions, int level, String version) {
         RaiseFeatureLevelRequest request = RaiseFeatureLevelRequest.newBuilder()
                 .setOptions(MutationOptions.newBuilder()
                         .setRequestId(RequestIds.next("upgrade"))
@@ -109,7 +123,11 @@ public final class Upgrades {
                 .setLevel(level)
                 .setVersion(version)
                 .build();
+        return Commands.wrapAsSystem(request, principal);
+    }
+
+    private void propose(Command command, Deadline deadline) {
         long waitMs = Math.min(PROPOSAL_TIMEOUT_MS, deadline.remainingMs());
-        Waits.awaitAccepted(replica.propose(Commands.wrapAsSystem(request, principal), waitMs), Deadline.inMs(waitMs));
+        Waits.awaitAccepted(replica.propose(command, waitMs), Deadline.inMs(waitMs));
     }
 }

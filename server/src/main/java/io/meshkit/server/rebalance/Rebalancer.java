@@ -116,8 +116,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
                     return;
                 }
                 waitMs = IDLE_WAIT_MS;
-                // Rebalancing also requires that all members run a release that supports shard ownership.
-                if (!replica.isLeader() || replica.featureLevel() < FeatureLevel.OWNERSHIP) {
+                if (!replica.isLeader() || replica.featureLevel() < FeatureLevel.OLDEST_SERVED) {
                     wasLeader = false;
                     metrics.clearStatus();
                     continue;

@@ -7,6 +7,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** The RPC with which a member notifies another that its own data is corrupted. */
 public interface RepairCalls {
-    /** Sends the report. Fails if the member is unreachable; an older version yields the default response. */
+    /** Sends the report. Fails if the member is unreachable. */
     CompletableFuture<ReportDamageResponse> report(NodeId member, DiskProblem problem, long timeoutMs);
 }

@@ -16,7 +16,6 @@ import io.meshkit.server.access.Denials;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.admission.ConnectionBurst;
 import io.meshkit.server.admission.TurnQueue;
-import io.meshkit.server.rpc.leader.BudgetCheck;
 import io.meshkit.server.rpc.leader.CostlyCommandQueue;
 import io.meshkit.server.rpc.leader.LeaderProposals;
 import io.meshkit.server.rpc.leader.ReadBarrier;
@@ -58,7 +57,6 @@ public final class Mutations {
     private final Denials denials;
     private final BiConsumer<List<Long>, Principal> keepAlive;
     private final InstantSource clock;
-    private final BudgetCheck budget;
 
     /**
      * @param requestIds generates ids for calls without one
@@ -91,7 +89,6 @@ public final class Mutations {
         this.denials = denials;
         this.keepAlive = keepAlive;
         this.clock = clock;
-        this.budget = new BudgetCheck(replica::snapshot, stateMachine, clock);
     }
 
     /**
@@ -138,7 +135,7 @@ public final class Mutations {
         // How long the command may wait to be batched with others.
         long lingerMs = ConnectionBurst.lingerMs(command, deadline.remainingMs());
         return runWithCostlyRetry(command, deadline, mayBeCostly -> {
-            CommandOutcome outcome = propose(command, deadline, mayBeCostly ? 0 : lingerMs, mayBeCostly);
+            CommandOutcome outcome = proposals.submitOnce(command, deadline, mayBeCostly ? 0 : lingerMs);
             if (outcome.getPostponed()) {
                 // Release the turn, so that ordinary mutations do not wait while this one queues with other costly
                 // ones.
@@ -146,13 +143,6 @@ public final class Mutations {
             }
             return outcome;
         });
-    }
-
-    private CommandOutcome propose(Command command, Deadline deadline, long lingerMs, boolean mayBeCostly) {
-        // While the quorum is not yet upgraded to limit a command's cost itself, this node rejects or postpones an
-        // overly expensive command before proposing it.
-        return budget.refusal(command, mayBeCostly, () -> barrier.confirm(deadline))
-                .orElseGet(() -> proposals.submitOnce(command, deadline, lingerMs));
     }
 
     /** Runs the attempt, and if it is postponed, repeats it in the costly queue with {@code mayBeCostly} true. */
@@ -175,7 +165,7 @@ public final class Mutations {
             try (StoreSnapshot snapshot = replica.snapshot()) {
                 storedOutcome = stateMachine.earlierOutcome(snapshot, command, mayBeCostly);
             }
-            return storedOutcome.orElseGet(() -> propose(command, deadline, 0, mayBeCostly));
+            return storedOutcome.orElseGet(() -> proposals.submitOnce(command, deadline, 0));
         });
     }
 

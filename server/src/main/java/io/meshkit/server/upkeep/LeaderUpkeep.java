@@ -203,26 +203,25 @@ public final class LeaderUpkeep implements AutoCloseable {
             if (needsSeed(view)) {
                 return seed;
             }
-            if (StateMeta.featureLevel(view) >= FeatureLevel.STRICT_ACCESS) {
-                Optional<SeedAccessRequest> restoreRequest = accessRestoreFile.read();
-                if (restoreRequest.isPresent()) {
-                    return restoreRequest.get();
-                }
+            if (StateMeta.featureLevel(view) < FeatureLevel.OLDEST_SERVED) {
+                return null;
+            }
+            Optional<SeedAccessRequest> restoreRequest = accessRestoreFile.read();
+            if (restoreRequest.isPresent()) {
+                return restoreRequest.get();
             }
             if (DeadlineCorrector.needsStep(view)) {
                 return MoveDeadlinesRequest.getDefaultInstance();
             }
             long limit = peersMax.getAsLong();
-            if (limit > 0
-                    && StateMeta.featureLevel(view) >= FeatureLevel.PEER_LIMIT
-                    && limit != StateMeta.limits(view).peersMax()) {
+            if (limit > 0 && limit != StateMeta.limits(view).peersMax()) {
+
                 return SetPeerLimitRequest.newBuilder()
                         .setOptions(MutationOptions.newBuilder().setReason("limits.peers-max is " + limit))
                         .setPeersMax(limit)
                         .build();
             }
-            if (StateMeta.featureLevel(view) >= FeatureLevel.STORAGE_CHARGES
-                    && !storageLimits.get().equals(StorageLimits.read(view))) {
+            if (!storageLimits.get().equals(StorageLimits.read(view))) {
                 return storageLimits.get().toRequest();
             }
             // settledMillis excludes recent forward jumps of the clock, so that a wrong clock deletes nothing.

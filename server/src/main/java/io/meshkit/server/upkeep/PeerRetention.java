@@ -1,7 +1,5 @@
 package io.meshkit.server.upkeep;
 
-import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.upkeep.LeftPeers;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.storage.StoreView;
@@ -21,13 +19,11 @@ public record PeerRetention(String removalMode, long retentionMs) {
     }
 
     /**
-     * Returns true if the mode is "auto" and removal is supported but off, because an older release created the
+     * Returns true if the mode is "auto" and removal is off, because an older release created the
      * cluster. The operator must then opt in by setting the mode to "true".
      */
     public boolean awaitsOptIn(StoreView view) {
-        return removalMode.equals("auto")
-                && StateMeta.featureLevel(view) >= FeatureLevel.PEER_INDEXES
-                && !LeftPeers.areRemovedByDefault(view);
+        return removalMode.equals("auto") && !LeftPeers.areRemovedByDefault(view);
     }
 
     /** Returns the request that removes a batch of expired peer records, if there are any. */

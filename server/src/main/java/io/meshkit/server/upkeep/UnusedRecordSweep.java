@@ -1,7 +1,6 @@
 package io.meshkit.server.upkeep;
 
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.upkeep.UnusedRecords;
 import io.meshkit.storage.StoreView;
@@ -37,9 +36,7 @@ final class UnusedRecordSweep {
     /** Returns the next command to propose, or null. */
     @Nullable
     RemoveUnusedRecordsRequest next(StoreView view, long nowMs) {
-        if (StateMeta.featureLevel(view) < FeatureLevel.UNUSED_RECORDS) {
-            return null;
-        }
+
         for (Kind kind : KINDS) {
             if (pending.isEmpty() && isDue(view, kind, nowMs)) {
                 pending.addAll(UnusedRecords.removals(view, kind, nowMs));

@@ -6,6 +6,7 @@ import io.meshkit.server.access.AccessInterceptor;
 import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.admission.ConnectionBurst;
 import io.meshkit.server.admission.RouteAdmission;
+import io.meshkit.server.members.LevelGate;
 import io.meshkit.server.observe.RequestObserver;
 import io.meshkit.server.policy.PolicyEndpoints;
 import io.meshkit.server.rpc.Contract;
@@ -39,7 +40,9 @@ final class AdmittedEndpoints {
         chain.add(new RequestObserver(
                 node.metrics(),
                 node.liveNumber("slow requests", config -> config.limits().slowRequestMs())));
-        chain.addAll(List.of(admission, connectionBurst, node.activeFault()));
+        LevelGate levelGate = new LevelGate(
+                features.nodeServices.automaticUpgrade(), features.nodeServices.readiness()::requireAccepting);
+        chain.addAll(List.of(levelGate, admission, connectionBurst, node.activeFault()));
         new RouteAdmission(features.admission, features.authenticator, features.clientState.priorities(), node.clock())
                 .apply(
                         features.routes,

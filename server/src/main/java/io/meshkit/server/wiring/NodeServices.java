@@ -12,6 +12,7 @@ import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskProblems;
 import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.leases.LeaderLeaseHandler;
+import io.meshkit.server.members.AutomaticUpgrade;
 import io.meshkit.server.members.MemberChanges;
 import io.meshkit.server.members.MemberDirectory;
 import io.meshkit.server.members.MembershipHandler;
@@ -51,6 +52,7 @@ public record NodeServices(
         LeadershipTransfer leadership,
         MembershipHandler members,
         Upgrades upgrades,
+        AutomaticUpgrade automaticUpgrade,
         LeaderLeaseHandler leases,
         LeaderProposals proposals,
         BootstrapWiring bootstrapping,
@@ -113,6 +115,10 @@ public record NodeServices(
         authorities.register(node.metrics());
         DiskProblems diskProblems = new DiskProblems(node.metrics(), System::nanoTime);
         replica.onDiskStatus(disks -> DiskReports.publish(replica.self(), disks, diskProblems));
+        LeaderProposals proposals = new LeaderProposals(replica, memberClients.leader(), retry, log);
+        Upgrades upgrades = new Upgrades(replica, memberClients.members()::members, node.version());
+        AutomaticUpgrade automaticUpgrade =
+                new AutomaticUpgrade(replica, node.clusterId(), upgrades, proposals::submit);
         return new NodeServices(
                 replica,
                 log,
@@ -129,7 +135,11 @@ public record NodeServices(
                         node.version(),
                         disk,
                         diskProblems,
-                        memberProblem,
+                        () -> memberProblem
+                                .get()
+                                .or(() -> automaticUpgrade
+                                        .obstacle()
+                                        .map(error -> error.detail().getMessage())),
                         adminAccessExpiry,
                         () -> TlsControl.certificatesInUse(node.certificates().status()),
                         () -> node.activeFault().status(node.probes().latest()),
@@ -147,9 +157,10 @@ public record NodeServices(
                                 node.executor(),
                                 node.clock()::millis),
                         node.version()),
-                new Upgrades(replica, memberClients.members()::members, node.version()),
+                upgrades,
+                automaticUpgrade,
                 new LeaderLeaseHandler(replica.self(), clientState.lessor(), clientState.regions()::requireLocalLeases),
-                new LeaderProposals(replica, memberClients.leader(), retry, log),
+                proposals,
                 bootstrapping,
                 authorities,
                 new MemberClocks(

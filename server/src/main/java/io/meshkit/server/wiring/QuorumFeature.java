@@ -20,6 +20,9 @@ final class QuorumFeature {
                 context.memberClients.members(),
                 nodeServices.retry());
         context.handlers.putAll(members.handlers());
+        context.node
+                .shutdownStack()
+                .add("automatic upgrade", nodeServices.automaticUpgrade().start());
         ClockRepair repair = new ClockRepair(
                 nodeServices.clocks(), context.replica, nodeServices.proposals(), nodeServices.barrier());
         repair.register(context.node.metrics());

@@ -95,7 +95,7 @@ final class ServingStatusMonitor implements AutoCloseable {
         leaderlessMs = accepting && replica.leader().isEmpty() ? leaderlessMs + INTERVAL_MS : 0;
         boolean wasPartitioned = partitioned;
         partitioned = leaderlessMs > partitionedAfterMs;
-        boolean serving = accepting && !partitioned && !replica.diskStatus().unready();
+        boolean serving = accepting && !partitioned && readiness.isUsable();
         server.health().setStatus(HealthChecks.SERVICE, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
         if (partitioned && !wasPartitioned) {
             LOG.warn(

@@ -156,13 +156,12 @@ class TokenUseRecorderTest {
     }
 
     @Test
-    void beforeTheFirstAccessRecords_orTheEndOfAnUpgrade_nothingIsWritten_andNothingLost() {
+    void beforeTheFirstAccessRecords_nothingIsWritten_andNothingLost() {
+        raise();
         uses.recordUse("t-1");
         recorder.flush(1_000);
-        seed();
-        recorder.flush(1_000);
         assertThat(submitted).isEmpty();
-        raise();
+        seed();
         recorder.flush(1_000);
         assertThat(submitted).hasSize(1);
         assertThat(lastUsedMs("t-1")).isPositive();

@@ -201,18 +201,4 @@ class FirstCertificatesTest {
 
         assertThat(QuorumAuthority.FIRST_MEMBERS.hasIssued(held("raft"))).isTrue();
     }
-
-    @Test
-    void beforeTheUpgradeIsFinalized_nobodyIsAsked_andItIsRenewedAfterIt() throws Exception {
-        pass(Duration.ofDays(600));
-        long index = replica.index();
-        certificate.checkRenewal();
-        assertThat(replica.index()).as("nothing is in the log").isEqualTo(index);
-        assertThat(QuorumAuthority.FIRST_MEMBERS.hasIssued(held("raft"))).isTrue();
-
-        raise();
-        certificate.checkRenewal();
-
-        assertThat(QuorumAuthority.MEMBERS.hasIssued(held("raft"))).isTrue();
-    }
 }

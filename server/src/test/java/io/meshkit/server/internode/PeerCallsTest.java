@@ -20,7 +20,6 @@ import io.meshkit.internal.v1.ForwardBatchRequest;
 import io.meshkit.internal.v1.ForwardBatchResponse;
 import io.meshkit.internal.v1.ForwardRequest;
 import io.meshkit.internal.v1.NodeServiceGrpc;
-import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.clock.NodeClock;
@@ -203,21 +202,6 @@ class PeerCallsTest {
     }
 
     @Test
-    void forward_toALeaderThatKnowsNoBatches_sendsTheCommandAlone() throws Exception {
-        server.close();
-        startServer(new NodeServiceGrpc.NodeServiceImplBase() {
-            @Override
-            public void forward(ForwardRequest request, StreamObserver<CommandOutcome> observer) {
-                observer.onNext(replica.apply(request.getCommand()));
-                observer.onCompleted();
-            }
-        });
-
-        assertThat(get(calls.forward(SERVER, Peers.register("p1"), 1, 5_000, 1)).getRevision())
-                .isEqualTo(1);
-    }
-
-    @Test
     void callThatTimesOut_failsWithAPlainMessageAndAHint() {
         CompletableFuture<CommandOutcome> answer = UnaryCalls.call(
                 SERVER,
@@ -291,13 +275,6 @@ class PeerCallsTest {
     void currentTermAndStatus_areTheMembers() throws Exception {
         assertThat(get(calls.currentTerm(SERVER, 5_000))).isEqualTo(1);
         assertThat(get(calls.status(SERVER, 5_000)).getNode()).isEqualTo(SERVER.value());
-    }
-
-    /** As of an older version: this node port has no such service. */
-    @Test
-    void greeting_toAMemberThatDoesNotKnowIt_meetsNoObjection() throws Exception {
-        assertThat(get(calls.greet(SERVER, Incarnations.empty(0), 5_000)).objection())
-                .isEmpty();
     }
 
     @Test

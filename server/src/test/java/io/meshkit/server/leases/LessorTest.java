@@ -28,9 +28,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs at the first feature level, where the guard's hold is unlimited. {@link ExpiryGuardTest} covers the newest. */
+/** Runs with the guard's unlimited hold. {@link ExpiryGuardTest} covers the default. */
 class LessorTest {
-    private static final LeaseSettings SETTINGS = new LeaseSettings(4_000, 2_000, 30, 10, 30_000, 3_600_000);
+    private static final LeaseSettings SETTINGS = new LeaseSettings(4_000, 2_000, 30, 10, 30_000, 0);
 
     private final SimulatedLog log = new SimulatedLog();
     private SimulatedLog.Node leader = log.new Node(SETTINGS);
@@ -87,6 +87,30 @@ class LessorTest {
         leader = log.new Node(SETTINGS);
         leader.lessor.tick();
         return old;
+    }
+
+    @Test
+    void quorumThatIsNotServedYet_letsNoLeaseExpire() {
+        try (SimulatedLog old = new SimulatedLog(false)) {
+            Lessor lessor = old.new Node(SETTINGS).lessor;
+            old.mutate(RegisterPeerRequest.newBuilder()
+                    .setPeer(Peer.newBuilder().setId("p"))
+                    .setLeaseTtl(Durations.fromSeconds(1))
+                    .build());
+            Runnable passAMinute = () -> {
+                for (long ms = 0; ms < 60_000; ms += Lessor.TICK_MS) {
+                    old.nanos += TimeUnit.MILLISECONDS.toNanos(Lessor.TICK_MS);
+                    lessor.tick();
+                }
+            };
+
+            passAMinute.run();
+            assertThat(old.settled).isEmpty();
+
+            old.upgrade();
+            passAMinute.run();
+            assertThat(old.settled).isNotEmpty();
+        }
     }
 
     @Test

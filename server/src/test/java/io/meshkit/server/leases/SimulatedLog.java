@@ -8,6 +8,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.Queries;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.server.clock.AdjustableClock;
@@ -42,6 +43,21 @@ final class SimulatedLog implements AutoCloseable {
     private final RegistryStateMachine machine = new RegistryStateMachine();
     private long index;
     private int requests;
+
+    SimulatedLog() {
+        this(true);
+    }
+
+    /** @param isServed false for the state of the first release */
+    SimulatedLog(boolean isServed) {
+        if (isServed) {
+            upgrade();
+        }
+    }
+
+    void upgrade() {
+        store.write(StateMeta.upgradeToNewestLevel(store, "test"));
+    }
 
     /** One node's end of the log; it leads as long as the log's term is its own, or it has not heard of another. */
     final class Node implements LeaseLog {

@@ -4,7 +4,6 @@ import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import com.google.protobuf.util.Durations;
-import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.failover.FailoverMonitor;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Deadline;
@@ -56,7 +55,7 @@ public final class SimulatedMesh implements AutoCloseable {
 
     SimulatedMesh(LeaseSettings settings) {
         this.settings = settings;
-        log.store.write(StateMeta.upgradeToNewestLevel(log.store, "test"));
+
         restart();
         pass(31);
     }

@@ -147,6 +147,9 @@ class JournalRetentionTest {
 
     @Test
     void leader_installsTheKey_andCompactsInSteps() throws Exception {
+        try (StoreSnapshot view = replica.snapshot()) {
+            replica.write(StateMeta.upgradeToNewestLevel(view, "test"));
+        }
         replica.elect(Optional.empty());
         try (LeaderUpkeep upkeep = new LeaderUpkeep(
                         replica,

@@ -6,7 +6,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.policies.ApprovalKind;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.shards.ShardLabelIndex;
@@ -23,7 +22,6 @@ import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PutActionPolicyRequest;
-import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.UpsertShardRequest;
@@ -105,8 +103,8 @@ class LeaderUpkeepTest {
 
     @Test
     void expiredApprovals_allGo_withoutThatAnybodyAsks() throws Exception {
+        replica.raiseToNewestFeatureLevel();
         pass(TTL_MS + 2_000);
-
         try (LeaderUpkeep upkeep = upkeep()) {
             assertThat(upkeep).isNotNull();
             Await.until(() -> approvals() == 0);
@@ -120,16 +118,11 @@ class LeaderUpkeepTest {
     }
 
     @Test
-    void peerLimit_isSetOnceTheFeatureLevelAllowsIt() throws Exception {
+    void peerLimit_isSet() throws Exception {
+        replica.raiseToNewestFeatureLevel();
         peersMax.set(250_000);
-        pass(TTL_MS + 2_000);
         try (LeaderUpkeep upkeep = upkeep()) {
             assertThat(upkeep).isNotNull();
-            // Approvals are removed after the limit is checked.
-            Await.until(() -> approvals() == 0);
-            assertThat(peersMax()).isEqualTo(100_000);
-
-            raiseLevel(FeatureLevel.PEER_LIMIT);
             Await.until(() -> peersMax() == 250_000);
         }
     }
@@ -147,7 +140,7 @@ class LeaderUpkeepTest {
                             UpsertShardRequest.newBuilder().setShard(shard).build(), "test"),
                     "shard-" + i));
         }
-        raiseLevel(FeatureLevel.SHARD_LABELS);
+        replica.raiseToNewestFeatureLevel();
         assertThat(needsIndexStep()).isTrue();
 
         try (LeaderUpkeep upkeep = upkeep()) {
@@ -162,15 +155,9 @@ class LeaderUpkeepTest {
         }
     }
 
-    private void raiseLevel(int level) {
-        replica.apply(Commands.withRequestId(
-                Commands.wrapAsSystem(
-                        RaiseFeatureLevelRequest.newBuilder().setLevel(level).build(), "meshkit:upkeep"),
-                "raise"));
-    }
-
     @Test
     void openApprovals_stay_andNothingIsProposedForThem() throws Exception {
+        replica.raiseToNewestFeatureLevel();
         pass(TTL_MS - 1_000);
         long before = replica.index();
         try (LeaderUpkeep upkeep = upkeep()) {

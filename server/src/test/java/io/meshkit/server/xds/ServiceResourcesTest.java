@@ -9,7 +9,6 @@ import io.envoyproxy.envoy.config.cluster.v3.Cluster;
 import io.envoyproxy.envoy.config.route.v3.RetryPolicy;
 import io.envoyproxy.envoy.config.route.v3.RouteAction;
 import io.envoyproxy.envoy.config.route.v3.RouteConfiguration;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.services.ClusterOrder;
 import io.meshkit.domain.services.Location;
 import io.meshkit.domain.services.ResolvedService;
@@ -28,12 +27,7 @@ class ServiceResourcesTest {
     private ServiceResources resources() {
         return new ServiceResources(
                 new ResolvedService(
-                        service.build(),
-                        List.of(),
-                        _ -> new ClusterOrder(new TreeMap<>()),
-                        new TreeMap<>(),
-                        false,
-                        FeatureLevel.NEWEST),
+                        service.build(), List.of(), _ -> new ClusterOrder(new TreeMap<>()), new TreeMap<>(), false),
                 new ClientVariants());
     }
 

@@ -56,7 +56,6 @@ final class PeerPublisher implements AutoCloseable {
     // Only the publisher's thread uses these.
     private @Nullable LeaseHandle lease;
     private @Nullable ErrorCode lastFailure;
-    private boolean storesReasons;
 
     PeerPublisher(MeshKitClient client, Consumer<String> log) {
         this.client = client;
@@ -66,7 +65,9 @@ final class PeerPublisher implements AutoCloseable {
     /** Asks with a dry run whether the registry accepts the peer. An outage does not count as a refusal. */
     static void verify(MeshKitClient client, Peer peer) {
         try {
-            send(client, dryRun(request(peer, null)));
+            RegisterPeerRequest.Builder request = request(peer, null).toBuilder();
+            request.getOptionsBuilder().setDryRun(true);
+            send(client, request.build());
         } catch (RegistryException e) {
             if (!e.code().retryable()) {
                 throw ConsulErrors.registrationRejected(peer.getRole(), e);
@@ -188,16 +189,7 @@ final class PeerPublisher implements AutoCloseable {
             new DownReport(client, down, CALL_TIMEOUT).leave(peer.getId(), 0);
             return fetch(peer.getId());
         }
-        RegisterPeerRequest request = request(peer, down);
-        try {
-            // An older server ignores the reason, and would register the peer as alive.
-            storesReasons = storesReasons || send(client, dryRun(request)).getStatus() == PeerStatus.PEER_STATUS_LEFT;
-        } catch (RegistryException e) {
-            if (e.code() != ErrorCode.PRECONDITION_FAILED && e.code() != ErrorCode.INVALID_REQUEST) {
-                throw e;
-            }
-        }
-        return storesReasons ? send(client, request) : stored;
+        return send(client, request(peer, down));
     }
 
     private void replaceLease(@Nullable LeaseHandle next) {
@@ -225,12 +217,6 @@ final class PeerPublisher implements AutoCloseable {
                 RegisterPeerRequest.newBuilder().setPeer(peer).setReplace(true);
         request.getOptionsBuilder().setReason("Consul API: " + (down == null ? "healthy" : DownReasons.describe(down)));
         return (down == null ? request.setLeaseTtl(Durations.fromMillis(LEASE_TTL.toMillis())) : request.setDown(down))
-                .build();
-    }
-
-    private static RegisterPeerRequest dryRun(RegisterPeerRequest request) {
-        return request.toBuilder()
-                .setOptions(request.getOptions().toBuilder().setDryRun(true))
                 .build();
     }
 

@@ -59,7 +59,7 @@ public final class LockRun implements WrappedRun {
         this.log = log;
     }
 
-    /** Returns a unique candidate id. Below feature level 6, a campaign with the holder's id would take the lock from it. */
+    /** Returns a unique candidate id, which tells operators where the holder runs. */
     private static String generateCandidateId() {
         String host;
         try {

@@ -8,7 +8,6 @@ import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.RevokeAccessRequest;
-import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.doctor.IsolationChecks;
@@ -82,14 +81,6 @@ public final class BindingsCommand {
             @Mixin MutationFlags flags) {
         try (Session session = access.mesh.session()) {
             Binding binding = fields.toBinding(access.mesh.streams(), session.clock());
-            // Fail early if the registry's feature level (the version that all its nodes have agreed on) is too low for
-            // bindings that are restricted to certain peer roles or locks.
-            if (binding.getPeerRolesCount() > 0) {
-                QuorumLevel.requirePeerRoles(session, "--peer-role");
-            }
-            if (binding.getLocksCount() > 0) {
-                QuorumLevel.requireLocks(session);
-            }
             // Warns or fails if a service selects its peers by labels alone, which would defeat a --peer-role
             // restriction.
             IsolationChecks.checkBeforeGrant(session, List.of(binding), access.mesh.streams()::note);

@@ -17,7 +17,6 @@ import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.Role;
 import io.omnirelay.cli.common.ContextDirectory;
 import io.omnirelay.cli.common.ContextResolver;
-import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.doctor.IsolationChecks;
@@ -52,7 +51,6 @@ import picocli.CommandLine.ParentCommand;
  *
  * <p>As in Kubernetes, a binding grants an access role to a principal. A peer is a registered service instance, and its
  * peer role (unrelated to access roles) says which service it provides. A worker is a peer that owns shards.
- * {@link QuorumLevel} checks that the servers' version supports a feature.
  */
 @Command(
         name = "grant",
@@ -181,11 +179,11 @@ public final class TeamCommand implements Callable<Integer> {
         Path target = directory.toAbsolutePath().normalize();
         Streams streams = accessCommand.mesh.streams();
         try (Session session = accessCommand.mesh.session()) {
-            List<Binding> templates = buildBindings(session);
+            List<Binding> templates = buildBindings();
             // Warn or fail if a service selects peers by labels alone, which would defeat a binding's limit to certain
             // roles.
             IsolationChecks.checkBeforeGrant(session, templates, streams::note);
-            boolean isRenewable = shouldBeRenewable(session);
+            boolean isRenewable = shouldBeRenewable();
             requireWritable(target);
             // The expiry of a renewable token limits the access, so its bindings need none.
             List<Binding> rights = setRights(session, forPrincipal(session, templates, isRenewable ? null : validity));
@@ -254,18 +252,16 @@ public final class TeamCommand implements Callable<Integer> {
         return response.getToken();
     }
 
-    private boolean shouldBeRenewable(Session session) {
+    private boolean shouldBeRenewable() {
         if (renewable) {
-            QuorumLevel.requireRenewableTokens(session);
+
             return true;
         }
         boolean readsConfig = accessKind == AccessKind.reader
                 && scope.configs != null
                 && scope.namespaces == null
                 && scope.clusters == null;
-        return lifetime == null
-                && (accessKind == null || isApplication() || readsConfig)
-                && QuorumLevel.hasRenewableTokens(session);
+        return lifetime == null && (accessKind == null || isApplication() || readsConfig);
     }
 
     private MutationOptions options() {
@@ -350,20 +346,17 @@ public final class TeamCommand implements Callable<Integer> {
         }
     }
 
-    private List<Binding> buildBindings(Session session) {
-        if (scope.locks != null) {
-            QuorumLevel.requireLocks(session);
-        }
+    private List<Binding> buildBindings() {
         if (accessKind == null) {
             return List.of(TeamBindings.acquireLocks(Texts.orEmpty(scope.locks)));
         }
         if (isApplication()) {
-            QuorumLevel.requirePeerRoles(session, "--as " + accessKind);
+
             return applicationBindings();
         }
         List<Binding> bindings = new ArrayList<>(TeamBindings.forScope(accessKind.role, scope));
         // A namespace binding covers the shards but not their workers, which need separate bindings.
-        if (scope.namespaces != null && accessKind != AccessKind.auditor && QuorumLevel.hasPeerRoles(session)) {
+        if (scope.namespaces != null && accessKind != AccessKind.auditor) {
             bindings.add(TeamBindings.discoverWorkers());
             if (accessKind != AccessKind.reader) {
                 bindings.add(TeamBindings.registerWorkers(scope.namespaces));

@@ -12,7 +12,6 @@ import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.RenewTokenRequest;
 import io.meshkit.v1.RevokeTokenBatchRequest;
 import io.meshkit.v1.RevokeTokenRequest;
-import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
@@ -177,12 +176,7 @@ public final class TokensCommand {
         if (scopeMax != null) {
             request.setScopeMaxValue(AccessTexts.parseScope(scopeMax));
         }
-        if (renewable) {
-            try (Session session = access.mesh.session()) {
-                // Fails on older servers, which would silently issue a token with a fixed expiry.
-                QuorumLevel.requireRenewableTokens(session);
-            }
-        }
+
         return new TokenIssuer<>(
                         access.mesh,
                         (IssueTokenResponse issueResponse) ->

@@ -124,7 +124,8 @@ public final class BackupCommand {
                     "cannot write a backup to a terminal, because a backup is binary",
                     "Specify a file, or redirect standard output to a pipe or a file.");
         }
-        try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT);
+        try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)
+                        .requiringSupportedQuorum();
                 TokenRenewal _ = new TokenRenewal(session.client())) {
             BackupSaver saver = new BackupSaver(session, mesh.streams(), bytesPerSecond);
             // Standard output must contain only the backup, so no summary is printed.

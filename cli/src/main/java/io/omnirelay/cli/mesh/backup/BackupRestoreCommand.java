@@ -62,11 +62,6 @@ import picocli.CommandLine.ParentCommand;
         })
 @SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
 public final class BackupRestoreCommand implements Callable<Integer> {
-    /**
-     * The feature level (the version that all members have agreed to use) from which a restore request can carry the
-     * backup's counters for fencing tokens and epochs, {@code --restore-access} and {@code --skip-lease-wait}.
-     */
-    private static final int RECOVERY_LEVEL = 3;
 
     private static final long NO_RATE_LIMIT = 0;
 
@@ -152,7 +147,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         }
         MeshCommand mesh = parent.mesh;
         try (BackupFolder folder = parent.open(source);
-                Session session = Session.ofOneRegion(mesh.global(), mesh.streams(), BackupCommand.TIMEOUT_DEFAULT)) {
+                Session session = Session.ofOneRegion(mesh.global(), mesh.streams(), BackupCommand.TIMEOUT_DEFAULT)
+                        .requiringSupportedQuorum()) {
             GetQuorumStatusResponse status = session.call(
                     QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
             RestorePointSelector selector = new RestorePointSelector(
@@ -164,31 +160,20 @@ public final class BackupRestoreCommand implements Callable<Integer> {
                     ? selector.pointAt(session.clock().parsePastTime("--time", time))
                     : revision != null ? selector.pointAt(revision) : selector.newest();
             point.verifyDigest();
-            restore(session, status, point);
+            restore(session, point);
         }
         return 0;
     }
 
-    private void restore(Session session, GetQuorumStatusResponse status, RestorePoint point) {
+    private void restore(Session session, RestorePoint point) {
         MeshCommand mesh = parent.mesh;
         Streams streams = mesh.streams();
-        boolean hasRecoveryLevel = status.getFeatureLevel() >= RECOVERY_LEVEL;
-        BackupRestorer restorer =
-                new BackupRestorer(session, streams, point, buildBeginRequest(point, hasRecoveryLevel), options());
-        // A dry run on the server reports whether it would skip the backup's roles and bindings.
-        boolean accessSkipped = restorer.preview().getAccessSkipped();
+
+        BackupRestorer restorer = new BackupRestorer(session, streams, point, buildBeginRequest(point), options());
+        // The server skips the backup's roles and bindings if restoring them could give back access that an
+        // administrator has taken away.
+        boolean skipsGrants = restorer.preview().getAccessSkipped();
         boolean holdsRecords = restorer.holdsRecords();
-        boolean isExistingRegistry = holdsRecords || point.clusterId().equals(status.getClusterId());
-        // An administrator may have deleted a role or binding since the backup, and restoring it would give that access
-        // back. From RECOVERY_LEVEL on, the server decides whether to skip the grants. Below it, they are skipped
-        // unless the registry is new or --restore-access is given.
-        boolean skipsGrants = hasRecoveryLevel ? accessSkipped : isExistingRegistry && !restoreAccess;
-        if (!hasRecoveryLevel) {
-            streams.err()
-                    .println(
-                            "warning: the quorum is below feature level 3, so a restore may reuse fencing tokens and epochs."
-                                    + " To prevent that, first run: omnirelay quorum upgrade finalize");
-        }
         String pointDescription = "as of revision " + point.revision() + ", " + Names.format(point.time());
         if (dryRun) {
             streams.out()
@@ -207,7 +192,7 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         if (holdsRecords) {
             saveCurrentRecords(session);
         }
-        RestoreResponse response = restorer.run(skipsGrants);
+        RestoreResponse response = restorer.run();
         accessReport.forEach(streams.err()::println);
         if (mesh.global().format() == Format.TABLE) {
             streams.out()
@@ -228,22 +213,19 @@ public final class BackupRestoreCommand implements Callable<Integer> {
                 .build();
     }
 
-    private RestoreBegin buildBeginRequest(RestorePoint point, boolean hasRecoveryLevel) {
-        RestoreBegin.Builder beginRequest = RestoreBegin.newBuilder()
+    private RestoreBegin buildBeginRequest(RestorePoint point) {
+        // Take the counters from the newest backup, so that fencing tokens and epochs are never issued twice.
+        BackupFile newest = point.history().newestRestorable().orElse(point.file());
+        return RestoreBegin.newBuilder()
                 .setClusterId(point.clusterId())
                 .setRevision(point.revision())
                 .setTime(point.time())
-                .setReplace(replace);
-        if (hasRecoveryLevel) {
-            // Take the counters from the newest backup, so that fencing tokens and epochs are never issued twice.
-            BackupFile newest = point.history().newestRestorable().orElse(point.file());
-            beginRequest
-                    .setCounters(newest.header().getCounters())
-                    .setRestoreAccess(restoreAccess)
-                    .setSkipLeaseWait(skipLeaseWait)
-                    .setCommand(retryCommand(point));
-        }
-        return beginRequest.build();
+                .setReplace(replace)
+                .setCounters(newest.header().getCounters())
+                .setRestoreAccess(restoreAccess)
+                .setSkipLeaseWait(skipLeaseWait)
+                .setCommand(retryCommand(point))
+                .build();
     }
 
     /** Returns the command line that restores the same point again. */

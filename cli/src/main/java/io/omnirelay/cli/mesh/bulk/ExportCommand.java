@@ -8,7 +8,6 @@ import io.omnirelay.cli.adapters.Owner;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.CallerRights;
-import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.VisibleReads;
 import io.omnirelay.cli.file.MeshFile;
@@ -90,13 +89,9 @@ public final class ExportCommand implements Callable<Integer> {
         Streams streams = mesh.streams();
         List<RecordAdapter> kinds = new ArrayList<>(RecordAdapters.selectByListNames(onlyKinds));
         // An export of an invalidated region must not continue at the primary.
-        try (Session session = Session.ofOneRegion(mesh.global(), streams, PAGE_TIMEOUT_DEFAULT)) {
-            if (onlyKinds == null && QuorumLevel.isKnownToBeAtFirstLevel(session)) {
-                // At feature level 1 these kinds cannot exist, and servers of the first release have no RPC to list
-                // them.
-                kinds.remove(RecordAdapters.REBALANCE_POLICY);
-                kinds.remove(RecordAdapters.SERVICE);
-            }
+        try (Session session = Session.ofOneRegion(mesh.global(), streams, PAGE_TIMEOUT_DEFAULT)
+                .requiringSupportedQuorum()) {
+
             if (onlyKinds == null) {
                 skipUnreadable(session, kinds);
                 if (forGit && kinds.remove(RecordAdapters.BINDING) && hasBindingOfASet(session)) {
@@ -107,7 +102,7 @@ public final class ExportCommand implements Callable<Integer> {
                 isPartial = forGit;
             }
             if (kinds.contains(RecordAdapters.BINDING)) {
-                regions = Regions.listIfAny(session).getRegionsList();
+                regions = Regions.list(session).getRegionsList();
             }
             if (mesh.global().readOptions().getLevel() == ReadLevel.READ_LEVEL_LOCAL) {
                 streams.err()

@@ -5,7 +5,6 @@ import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
-import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.file.Records;
@@ -116,7 +115,8 @@ final class ImportFlags {
         Progress progress = new Progress(streams);
         ImportReport report = new ImportReport(streams, mesh.global().format(), progress);
         try (Records records = job.source().get();
-                Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)) {
+                Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)
+                        .requiringSupportedQuorum()) {
             RecordClient client = new RecordClient(session);
             ImportSummary summary = new ImportSummary(records);
             ImportRun run = new ImportRun(importer(session, client, job, options, id), concurrency, summary, result -> {
@@ -160,20 +160,16 @@ final class ImportFlags {
 
     private static Importer importer(
             Session session, RecordClient client, Job job, MutationOptions options, String id) {
-        boolean isFirstFeatureLevel = QuorumLevel.mayBeAtFirstLevel(session);
-        Set<String> balancedNamespaces = isFirstFeatureLevel ? Set.of() : client.balancedNamespaces();
+
+        Set<String> balancedNamespaces = client.balancedNamespaces();
         ApplyOptions apply = job.apply();
         return new Importer(
                 client,
                 options,
                 id,
                 job.onExisting(),
-                // Whether to create records without reading them first. Not at level 1, where servers would overwrite
-                // an existing one.
-                !options.getDryRun() && !isFirstFeatureLevel,
                 apply == null ? new WriteRules(balancedNamespaces) : new ApplyRules(apply, balancedNamespaces),
-                // Rejects a record with a restriction that the quorum's feature level would not enforce.
-                record -> QuorumLevel.requireRestrictionsSupported(session, record));
+                session::requireEnforced);
     }
 
     private MutationOptions options(String file, String id, boolean dryRun) {

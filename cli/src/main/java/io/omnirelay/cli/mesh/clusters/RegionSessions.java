@@ -92,10 +92,10 @@ final class RegionSessions implements AutoCloseable {
         return cachedRegionList;
     }
 
-    /** Returns true if a region has this name; false if not, or if the server is too old to support regions. */
+    /** Returns true if a region has this name. */
     boolean isRegion(String name) {
         try {
-            cachedRegionList = Regions.listIfAny(home);
+            cachedRegionList = Regions.list(home);
             return find(cachedRegionList, name).isPresent();
         } catch (RegistryException e) {
 

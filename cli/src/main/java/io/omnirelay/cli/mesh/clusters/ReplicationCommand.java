@@ -120,7 +120,8 @@ public final class ReplicationCommand {
                     boolean replace,
             @Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh);
-                Session newRegionSession = Session.ofOneRegion(mesh.global(), mesh.streams(), context)) {
+                Session newRegionSession = Session.ofOneRegion(mesh.global(), mesh.streams(), context)
+                        .requiringSupportedQuorum()) {
             RegionJoining regionSetup = new RegionJoining(sessions.primary(), mesh.streams());
             if (replace) {
                 flags.confirm("overwrite", region, mesh.streams());

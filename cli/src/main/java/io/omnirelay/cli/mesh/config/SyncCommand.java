@@ -104,7 +104,7 @@ public final class SyncCommand implements Callable<Integer> {
         Duration commandTimeout = OptionValues.duration("--exec-timeout", execTimeout);
         SyncedFile file = new SyncedFile(
                 outputFile, new SyncedFile.Commands(checkCommand, reloadCommand, commandTimeout), inPlace, streams);
-        try (Session session = config.mesh.session()) {
+        try (Session session = config.mesh.sessionWithoutCheck()) {
             if (once) {
                 try (TokenRenewal _ = new TokenRenewal(session.client())) {
                     ConfigDocument document = new Documents(config.mesh, session).readCurrent(name);

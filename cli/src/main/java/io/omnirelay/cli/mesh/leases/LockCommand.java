@@ -72,7 +72,7 @@ public final class LockCommand implements Callable<Integer> {
         Duration waitMax = wait == null ? null : OptionValues.durationOrZero("--wait", wait);
         EventLog log = new EventLog(mesh.streams());
         // Acquires the lock, runs the child process, and returns its exit code.
-        Session session = mesh.session();
+        Session session = mesh.sessionWithoutCheck();
         return WrappedRun.execute(
                 () -> new LockRun(session.client(), name, leaseTtl, waitMax, log), command, session::close);
     }

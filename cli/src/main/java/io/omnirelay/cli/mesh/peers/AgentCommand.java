@@ -69,7 +69,7 @@ public final class AgentCommand implements Callable<Integer> {
             throw PeerErrors.agentWithoutServices();
         }
         EventLog log = new EventLog(mesh.streams());
-        try (Session session = mesh.session();
+        try (Session session = mesh.sessionWithoutCheck();
                 ServiceAgent agent = new ServiceAgent(session.client(), file, log);
                 Signals _ = new Signals(agent::signal);
                 ConsulApi api = settings == null ? null : ConsulApi.start(session.client(), settings, log)) {

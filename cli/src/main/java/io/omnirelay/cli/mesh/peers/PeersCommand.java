@@ -315,12 +315,6 @@ public final class PeersCommand {
                 }
             }
             mesh.printMutation(PeerServiceGrpc.getDrainPeerMethod(), response);
-            // Until the registry's own rolling upgrade is finalized, it does not move the shards of a draining peer.
-            if (PeerDrain.needsManualHandover(response.getPeer())) {
-                streams.err()
-                        .println("note: this quorum moves no shards until its upgrade is finalized. When " + id
-                                + " has none left: omnirelay mesh peers drain " + id + " --complete");
-            }
         }
         return 0;
     }

@@ -81,7 +81,7 @@ public final class RunCommand implements Callable<Integer> {
         ServiceRun.StopPolicy stopSettings = new ServiceRun.StopPolicy(
                 drain.time(), parseStopSignal(), OptionValues.duration("--stop-timeout", stopTimeout));
         EventLog log = new EventLog(mesh.streams());
-        Session session = mesh.session();
+        Session session = mesh.sessionWithoutCheck();
         return WrappedRun.execute(
                 () -> new ServiceRun(session.client(), service, stopSettings, log), command, session::close);
     }

@@ -70,7 +70,13 @@ public final class AccessTexts {
 
     /** Prints the caller's identity, followed by a table of its permissions. */
     public static void printWhoAmI(WhoAmIResponse identity, Streams streams) {
-        Details.print(identity.toBuilder().clearRights().clearTime().build(), streams);
+        Details.print(
+                identity.toBuilder()
+                        .clearRights()
+                        .clearTime()
+                        .clearFeatureLevelMax()
+                        .build(),
+                streams);
         if (identity.getRightsCount() > 0) {
             streams.out().println();
             Table<HeldRight>.Printer printer = RIGHTS.printer(streams);

@@ -33,12 +33,12 @@ public final class AccessChanges {
     }
 
     /** Returns true for a role or binding. A restore adds these, but never changes or removes them. */
-    static boolean isGrant(RegistryRecord record) {
+    private static boolean isGrant(RegistryRecord record) {
         return record.hasRole() || record.hasBinding();
     }
 
     /** Returns true for a binding that authorizes replication between regions. Such bindings are not restored. */
-    static boolean isReplicationBinding(RegistryRecord record) {
+    private static boolean isReplicationBinding(RegistryRecord record) {
         return record.getBinding().getId().startsWith(REPLICATION_BINDING_PREFIX);
     }
 

@@ -110,19 +110,12 @@ public final class BackupRestorer {
     /**
      * Runs the whole restore.
      *
-     * @param skipsGrants whether to omit the backup's roles and bindings
      * @return the response to the final request
      */
-    public RestoreResponse run(boolean skipsGrants) {
+    public RestoreResponse run() {
         try {
             var unused = begin();
-            restorePoint.forEachRecord(record -> {
-                // Omit the role bindings that belong to replication between regions, and all grants if requested. The
-                // client must filter them, because older servers (below feature level 3) would restore them.
-                if (!AccessChanges.isReplicationBinding(record) && !(skipsGrants && AccessChanges.isGrant(record))) {
-                    add(limitNesting(record));
-                }
-            });
+            restorePoint.forEachRecord(record -> add(limitNesting(record)));
             flush();
             return finish();
         } finally {

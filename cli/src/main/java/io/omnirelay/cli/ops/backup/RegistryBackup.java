@@ -194,9 +194,7 @@ final class RegistryBackup {
                 .setTime(Timestamps.fromMillis(nowMs))
                 .setSequence(Math.max(nowMs, start.lastSequence() + 1))
                 .setRecordDigest(state.getRecordDigest())
-                // Only old releases report no record digest (a checksum of all records). They cannot rotate CAs, so
-                // there are no CAs to list.
-                .addAllAuthorities(state.getRecordDigest().isEmpty() ? List.of() : authorities())
+                .addAllAuthorities(authorities())
                 .setCounters(state.getCounters().toBuilder()
                         .setRevision(stateRevision)
                         .setTime(Timestamps.fromMillis(nowMs)));
@@ -214,10 +212,7 @@ final class RegistryBackup {
     }
 
     private void writeHashesAndAudit(BackupWriter writer, PrintStream out, BackupHeader header) throws IOException {
-        // A node that reports no record digest runs an old release, which cannot list the hashes of tokens.
-        if (header.getRecordDigest().isEmpty()) {
-            warnTokenHashesOmitted("the node runs a version that cannot list them");
-        } else if (canReadTokenHashes) {
+        if (canReadTokenHashes) {
             writeTokenHashes(writer);
         }
         long[] entries = {0};

@@ -17,14 +17,6 @@ final class DrainErrors {
                 "To list the peers, run: omnirelay mesh peers list -o wide");
     }
 
-    static RegistryException upgradeNotFinalized(String peer) {
-        return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
-                "the shards of " + peer + " cannot be moved until the quorum's upgrade is finalized",
-                "Return the peer to service with `omnirelay mesh peers resume " + peer + "`. Once all members run the"
-                        + " new version, run `omnirelay quorum upgrade finalize`, and start the drain again.");
-    }
-
     static boolean needsApproval(RegistryException error) {
         return error.code() == ErrorCode.FORBIDDEN && error.detail().getField().equals("options.approvalId");
     }

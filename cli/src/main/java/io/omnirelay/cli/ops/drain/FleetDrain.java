@@ -200,10 +200,6 @@ public final class FleetDrain {
         if (startRevision == 0 && response.getResult().getChanged()) {
             setStartRevision(response.getResult().getRevision());
         }
-        // The peer is draining, but a quorum with an unfinished upgrade will not move its shards.
-        if (PeerDrain.needsManualHandover(response.getPeer())) {
-            throw DrainErrors.upgradeNotFinalized(peer);
-        }
     }
 
     private void drainInBatches(List<String> peers) {

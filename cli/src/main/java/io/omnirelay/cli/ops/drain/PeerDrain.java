@@ -20,7 +20,6 @@ import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardServiceGrpc;
 import io.omnirelay.cli.common.Poller;
 import io.omnirelay.cli.common.Poller.UnmetCondition;
-import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Progress;
 import java.util.Collection;
@@ -84,21 +83,8 @@ public final class PeerDrain {
                                 .setDryRun(options.getDryRun()))
                         .build();
             }
-            if (QuorumLevel.isKnownToBeAtFirstLevel(session)) {
-                // The registry still runs at its first release's feature level and cannot move shards itself, so only
-                // mark the peer as draining.
-                return session.call(
-                        PeerServiceGrpc.getDrainPeerMethod(),
-                        request.toBuilder().clearHandOver().build(),
-                        options);
-            }
             throw e;
         }
-    }
-
-    /** Returns true if the peer is draining, but the registry will not move its shards automatically. */
-    public static boolean needsManualHandover(Peer peer) {
-        return peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINING && !peer.getHandsOver();
     }
 
     public Peer get(String id) {

@@ -5,7 +5,6 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.ErrorDetail;
-import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
 import io.omnirelay.cli.adapters.RecordAdapter;
@@ -57,14 +56,12 @@ public final class Importer {
     private final MutationOptions options;
     private final String importId;
     private final OnExisting onExisting;
-    private final boolean createsOnly;
     private final WriteRules rules;
     private final Consumer<Message> precondition;
     private final ImportDryRun dryRun = new ImportDryRun();
 
     /**
      * @param options the reason, change ticket and dry-run flag for every change
-     * @param createsOnly whether to create without reading first, which saves a call unless the record exists
      * @param precondition throws a {@link RegistryException} for a record that must not be sent
      */
     public Importer(
@@ -72,14 +69,12 @@ public final class Importer {
             MutationOptions options,
             String importId,
             OnExisting onExisting,
-            boolean createsOnly,
             WriteRules rules,
             Consumer<Message> precondition) {
         this.recordClient = recordClient;
         this.options = options;
         this.importId = importId;
         this.onExisting = onExisting;
-        this.createsOnly = createsOnly;
         this.rules = rules;
         this.precondition = precondition;
     }
@@ -94,7 +89,7 @@ public final class Importer {
 
     private CompletableFuture<WriteResult> write(RecordAdapter adapter, Message record, int attempt) {
         // Most records of a set exist, and an attempt to create one would go through the Raft log.
-        boolean createsFirst = createsOnly && !rules.hasSet() && rules.mayCreate(record);
+        boolean createsFirst = !options.getDryRun() && !rules.hasSet() && rules.mayCreate(record);
         return (createsFirst ? create(adapter, record) : readThenWrite(adapter, record))
                 .exceptionallyCompose(
                         failure -> hasCode(ErrorCode.REVISION_MISMATCH, failure) && attempt < UPDATE_ATTEMPTS_MAX
@@ -146,8 +141,7 @@ public final class Importer {
     private CompletableFuture<WriteResult> create(RecordAdapter adapter, Message record) {
         Message created = rules.forCreation(record);
         Message creation = adapter.createRequest(created);
-        boolean isConditional = createsOnly || (rules.hasSet() && !options.getDryRun());
-        return (isConditional ? createOnly(creation) : mutate(adapter, created, creation, ""))
+        return (options.getDryRun() ? mutate(adapter, created, creation, "") : createOnly(creation))
                 .handle((response, failure) -> {
                     if (failure == null) {
                         return CompletableFuture.completedFuture(new WriteResult(
@@ -255,21 +249,10 @@ public final class Importer {
     CompletableFuture<WriteResult> applyStateChanges(RecordAdapter adapter, Message record, List<Message> steps) {
         CompletableFuture<?> chain = CompletableFuture.completedFuture(null);
         for (Message step : options.getDryRun() ? List.<Message>of() : steps) {
-            chain = chain.thenCompose(previousResult -> sendStep(step));
+            chain = chain.thenCompose(previousResult -> recordClient.send(step, optionsWithRequestId(step)));
         }
         return chain.thenApply(lastResult -> completed(ImportResult.of(adapter, record, Outcome.CHANGED)))
                 .exceptionally(failure -> completed(ImportResult.failed(adapter, record, detail(failure))));
-    }
-
-    /** Sends a state change. Retries a deregistration without its reason, which older servers reject. */
-    private CompletableFuture<Message> sendStep(Message step) {
-        return recordClient.send(step, optionsWithRequestId(step)).exceptionallyCompose(failure -> {
-            boolean isRefused =
-                    hasCode(ErrorCode.PRECONDITION_FAILED, failure) || hasCode(ErrorCode.INVALID_REQUEST, failure);
-            return isRefused && step instanceof LeavePeerRequest leave && leave.hasDown()
-                    ? sendStep(leave.toBuilder().clearDown().build())
-                    : CompletableFuture.failedFuture(failure);
-        });
     }
 
     /** @param ifMatch the etag that the record must have, or "" */

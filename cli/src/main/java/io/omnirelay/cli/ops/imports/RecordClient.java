@@ -10,12 +10,14 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RegistryServices;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.RebalanceServiceGrpc;
 import io.omnirelay.cli.adapters.RecordAdapter;
-import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.CallerRights;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.VisibleReads;
@@ -91,9 +93,14 @@ public final class RecordClient {
 
     /** Returns the namespaces in which the registry assigns shard owners, or none if the caller may not list them. */
     public Set<String> balancedNamespaces() {
+        ListRebalancePoliciesRequest request = ListRebalancePoliciesRequest.newBuilder()
+                .setPage(PAGE)
+                .setRead(ReadOptions.newBuilder().setVisibleOnly(true))
+                .build();
         try {
-            return listAll(RecordAdapters.REBALANCE_POLICY)
-                    .map(RebalancePolicy.class::cast)
+            // The policies are not shown to the user, so a limited result needs no note.
+            return client.pages(RebalanceServiceGrpc.getListRebalancePoliciesMethod(), request, settings).stream()
+                    .flatMap(page -> page.getRebalancePoliciesList().stream())
                     .filter(policy -> policy.getMode() != RebalanceMode.REBALANCE_MODE_MANUAL)
                     .map(RebalancePolicy::getNamespace)
                     .collect(Collectors.toSet());

@@ -5,6 +5,7 @@ import io.meshkit.client.CallSettings;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.TransferLeadershipRequest;
+import io.omnirelay.cli.common.ServerLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
 import io.omnirelay.cli.output.Progress;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -101,6 +103,11 @@ public final class RollingRestart {
                         ? Optional.of("no member answers yet")
                         : Optional.empty(),
                 unmetCondition -> RestartErrors.noMemberAnswers());
+        // Beside a member that is too old, each member that came back with this version would refuse its clients.
+        view.nodes().stream()
+                .map(QuorumView.NodeStatus::status)
+                .filter(Objects::nonNull)
+                .forEach(ServerLevel::requireRecentVersion);
         Set<String> remainingNodes = nodesToRestart(view, onlyNode, skipStartedSince);
         Set<String> remoteNodes = new TreeSet<>(onlyNode == null ? remainingNodes : Set.of());
         remoteNodes.removeIf(restarter::canRestart);

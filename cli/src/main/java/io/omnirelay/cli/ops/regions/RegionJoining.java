@@ -63,12 +63,11 @@ public final class RegionJoining {
         RegionState followerState = Regions.status(followerSession).getOwn();
         RegionState primaryState = Regions.status(primary).getOwn();
         requireJoinable(name, primaryState, followerState);
-        Regions.fencingWarning(primaryState, name, followerState)
-                .ifPresent(warning -> streams.err().println("warning: " + warning.onOneLine()));
+
         var method = ReplicationServiceGrpc.getAddRegionMethod();
         AddRegionRequest request = AddRegionRequest.newBuilder()
                 .setRegion(buildRegion(name, followerState, followerSession))
-                .setHighestIssued(Regions.canRaiseFencingFloor(primaryState) ? followerState.getHighestIssued() : 0)
+                .setHighestIssued(followerState.getHighestIssued())
                 .build();
         // Etags, request ids and approvals are meant for the primary.
         MutationOptions followerOptions = MutationOptions.newBuilder()

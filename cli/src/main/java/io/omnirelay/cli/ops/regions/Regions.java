@@ -18,15 +18,12 @@ import io.omnirelay.cli.ops.CommandHint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Helpers that fetch and interpret a quorum's replication status. A region is a quorum that takes part in replication,
  * as the primary or as a follower.
  */
 public final class Regions {
-    /** The feature level from which a primary continues above the fencing tokens of other regions. */
-    private static final int FENCING_FLOOR_LEVEL = 5;
 
     private Regions() {}
 
@@ -45,16 +42,8 @@ public final class Regions {
                         session.settings().withDeadline(timeout));
     }
 
-    /** Like {@link #list}, but returns no regions after a non-retryable error, as from a server without replication. */
-    public static ListRegionsResponse listIfAny(Session session) {
-        try {
-            return list(session, session.settings().deadline());
-        } catch (RegistryException e) {
-            if (e.code().retryable()) {
-                throw e;
-            }
-            return ListRegionsResponse.getDefaultInstance();
-        }
+    public static ListRegionsResponse list(Session session) {
+        return list(session, session.settings().deadline());
     }
 
     /** Returns the current failover epoch, which names the primary, or the default instance without replication. */
@@ -87,13 +76,11 @@ public final class Regions {
      */
     public static List<CommandHint> warnings(GetReplicationStatusResponse status) {
         List<CommandHint> warnings = new ArrayList<>();
-        RegionState primary = statusOf(
-                        status, currentEpoch(status.getOwn().getReplication()).getRegion())
-                .getState();
+
         for (RegionStatus region : status.getRegionsList()) {
             String name = region.getRegion();
             RegionState state = region.getState();
-            fencingWarning(primary, name, state).ifPresent(warnings::add);
+
             if (!region.getReachable()) {
                 warnings.add(CommandHint.ofServerText(name + " does not answer: " + region.getProblem()));
             } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
@@ -129,24 +116,6 @@ public final class Regions {
         // Drift is a cluster record that contradicts its region's role.
         status.getDriftList().forEach(drift -> warnings.add(CommandHint.withoutCommand(drift)));
         return warnings;
-    }
-
-    static boolean canRaiseFencingFloor(RegionState primary) {
-        return primary.getFeatureLevel() >= FENCING_FLOOR_LEVEL;
-    }
-
-    /** Returns a warning if the primary cannot move past the fencing tokens that the region has issued on its own. */
-    static Optional<CommandHint> fencingWarning(RegionState primary, String name, RegionState region) {
-        if (primary.getRole() != RegionRole.REGION_ROLE_PRIMARY
-                || canRaiseFencingFloor(primary)
-                || region.getHighestIssued() <= primary.getIssuesAbove()) {
-            return Optional.empty();
-        }
-        return Optional.of(new CommandHint(
-                name + " may have issued higher fencing tokens than " + primary.getRegion()
-                        + ", which needs feature level " + FENCING_FLOOR_LEVEL
-                        + " to keep its tokens above those. Upgrade all regions, and then run this in each region, the primary last",
-                "omnirelay quorum upgrade finalize"));
     }
 
     public static String formatChangeCount(long count) {

@@ -50,10 +50,7 @@ final class ListRegionsCall {
 
                         @Override
                         public void onClose(Status status, Metadata trailers) {
-                            if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-                                // The server is too old to support regions.
-                                onMessage(ListRegionsResponse.getDefaultInstance());
-                            } else if (!status.isOk()) {
+                            if (!status.isOk()) {
                                 Failures.Failure failure = Failures.fromStatus(status, trailers, node);
                                 node.backgroundRequestFailed(route, failure);
                                 context.schedule(() -> onFailure.accept(failure), 0);

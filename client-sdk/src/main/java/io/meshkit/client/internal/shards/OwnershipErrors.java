@@ -43,4 +43,11 @@ final class OwnershipErrors {
     static RegistryException handlerThrew(String method, Object shard, Throwable thrown) {
         return TaskErrors.thrownBy("the application's ShardHandler." + method + "() for " + shard, thrown);
     }
+
+    static RegistryException registryTooOld() {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the registry is too old for the workers of this SDK, because it is below feature level 6",
+                "Upgrade the registry to 0.6.0 or later and finalize the upgrade, then start the worker again.");
+    }
 }

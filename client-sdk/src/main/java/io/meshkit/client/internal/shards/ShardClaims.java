@@ -2,7 +2,6 @@ package io.meshkit.client.internal.shards;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.v1.ClaimShardsRequest;
@@ -13,7 +12,6 @@ import io.meshkit.v1.ShardClaim;
 import io.meshkit.v1.ShardClaimOutcome;
 import io.meshkit.v1.ShardClaimsResponse;
 import io.meshkit.v1.ShardReport;
-import io.meshkit.v1.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -52,9 +50,6 @@ public final class ShardClaims {
 
     private long leaseId;
 
-    /** False while the quorum is below feature level 6. A claim then counts as service. */
-    private boolean acceptsReports;
-
     private boolean reportsScheduled;
     private long claimCount;
 
@@ -83,15 +78,6 @@ public final class ShardClaims {
         reports.clear();
     }
 
-    /** Learns from the worker's record, which every response has, what the quorum supports. */
-    public void onWorker(Worker worker) {
-        acceptsReports = worker.getAcceptsReports();
-    }
-
-    public boolean acceptsReports() {
-        return acceptsReports;
-    }
-
     /** Queues a claim for the shard at the given owner epoch, the counter that increases when its owner changes. */
     void claim(String shardId, long epoch, OutcomeCallback outcome) {
         claimCount++;
@@ -105,7 +91,7 @@ public final class ShardClaims {
 
     /** Queues a report, in place of an unsent one for the same shard. */
     void report(ShardReport report) {
-        if (acceptsReports && leaseId != 0) {
+        if (leaseId != 0) {
             reports.add(report);
             scheduleReports(REPORT_DELAY_NANOS, 1);
         }
@@ -150,9 +136,8 @@ public final class ShardClaims {
 
     private void sendClaims(List<PendingRequest> batch) {
         List<ShardClaim> shards = batch.stream().map(PendingRequest::claim).toList();
-        List<ShardReport> carried = acceptsReports
-                ? reports.take(shards.stream().map(ShardClaim::getShardId).collect(Collectors.toSet()))
-                : List.of();
+        List<ShardReport> carried =
+                reports.take(shards.stream().map(ShardClaim::getShardId).collect(Collectors.toSet()));
         if (shards.isEmpty() && carried.isEmpty()) {
             return;
         }
@@ -162,7 +147,7 @@ public final class ShardClaims {
                 .setNodeId(nodeId)
                 .setLeaseId(leaseId)
                 .addAllShards(shards)
-                .setWillReport(acceptsReports)
+                .setWillReport(true)
                 .addAllReports(carried)
                 .build();
         send(OwnershipServiceGrpc.getClaimShardsMethod(), request, batch, response -> {
@@ -181,7 +166,7 @@ public final class ShardClaims {
                 .setLeaseId(leaseId);
         for (PendingRequest release : batch) {
             request.addShards(release.claim());
-            if (acceptsReports && release.failure() != null) {
+            if (release.failure() != null) {
                 request.addReports(release.failure());
             }
         }
@@ -202,12 +187,6 @@ public final class ShardClaims {
         retry.send(method, request, () -> leaseId == batchLeaseId, (response, rejection) -> {
             if (leaseId != batchLeaseId) {
                 return;
-            }
-            if (response != null) {
-                onWorker(response.getWorker());
-            } else if (rejection != null && rejection.code() == ErrorCode.PRECONDITION_FAILED) {
-                // After a region failover, the quorum may be at a lower feature level.
-                acceptsReports = false;
             }
             onResponse.accept(response);
             for (int i = 0; i < batch.size() && leaseId == batchLeaseId; i++) {

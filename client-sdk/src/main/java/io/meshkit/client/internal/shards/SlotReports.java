@@ -36,9 +36,9 @@ public final class SlotReports {
         claims.report(report(shardId, epoch, ShardWorkState.SHARD_WORK_STATE_SERVING));
     }
 
-    /** Returns true if the call has taken too long, and the registry can act on that. */
+    /** Returns true if the call has taken too long. */
     boolean isOverdue(HandlerCall call, long nowNanos) {
-        return claims.acceptsReports() && nowNanos - call.startNanos() >= timeoutNanos(call);
+        return nowNanos - call.startNanos() >= timeoutNanos(call);
     }
 
     private long timeoutNanos(HandlerCall call) {
@@ -49,7 +49,7 @@ public final class SlotReports {
     void check(ShardSlot slot, long nowNanos) {
         HandlerCall call = slot.call;
         Shard record = slot.assignedRecord;
-        if (call == null || nowNanos - call.startNanos() < SLOW_STEP_NANOS || !claims.acceptsReports()) {
+        if (call == null || nowNanos - call.startNanos() < SLOW_STEP_NANOS) {
             return;
         }
         boolean isReleasing = call.method() == HandlerCall.Method.RELEASED;

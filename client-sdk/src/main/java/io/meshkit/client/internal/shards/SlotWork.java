@@ -191,7 +191,7 @@ final class SlotWork {
         long now = context.nanoTime();
         boolean isWanted = !shard.isOwned() || (slot.assignedRecord == null && !slot.isAwaitingNewOwner(now));
         // The registry has moved the shard because of the earlier failure, so another attempt is not worth waiting for.
-        boolean isRetry = slot.hasFailedStart && shard.isOwned() && claims.acceptsReports();
+        boolean isRetry = slot.hasFailedStart && shard.isOwned();
         boolean isOverdue = reports.isOverdue(call, now);
         if (isWanted && (isOverdue || isRetry)) {
             shard.end();

@@ -59,8 +59,6 @@ public final class WorkerLease {
 
     /** Receives changes of the lease's state on the event loop. */
     public interface Events {
-        /** The registry has created the worker's record. */
-        void registered(Worker record);
 
         /** The lease is valid, and the worker may work on shards. */
         void resumed(long lease, LeaseGuard leaseGuard);
@@ -110,9 +108,11 @@ public final class WorkerLease {
                 .setLeaseTtl(Durations.fromMillis(ttl.toMillis()))
                 .build();
         retry.send(OwnershipServiceGrpc.getRegisterWorkerMethod(), request, () -> !closed, (response, rejection) -> {
-            if (response != null) {
-
-                events.registered(response.getWorker());
+            if (response != null && !response.getWorker().getAcceptsReports()) {
+                // A quorum below feature level 6 would count a shard that fails to start as served.
+                var unused = sendRemoveWorker(response.getWorker().getLease().getId(), Duration.ZERO, ttl);
+                events.refused(OwnershipErrors.registryTooOld());
+            } else if (response != null) {
                 adoptLease(response.getWorker().getLease().getId(), sentNanos);
             } else if (rejection != null) {
                 onRegistrationRejected(rejection);

@@ -8,7 +8,6 @@ import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.StoreView;
-import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
 import java.util.function.LongFunction;
 
@@ -146,15 +145,6 @@ public final class Budget implements MeteredView.Meter {
             throw new ExceededException(
                     Errors.of(ErrorCode.LIMIT_EXCEEDED, problem + " the limit of " + format.apply(max), HINT));
         }
-    }
-
-    /**
-     * Returns true if a dry run on this node ran out of its budget. Do not pass a stored outcome or one from another
-     * member: a different version may have worded its hint differently.
-     */
-    public static boolean isExceeded(CommandOutcome dryRunOutcome) {
-        // Only the errors of this class carry this hint.
-        return dryRunOutcome.getRejection().getHint().equals(HINT);
     }
 
     /** Thrown when a command exceeds one of the limits. */

@@ -2,7 +2,6 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.validation.Check;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The handler of one mutation RPC in the state machine. It validates the request, and then decides the command: it
@@ -33,14 +32,6 @@ public interface CommandHandler<Q extends Message> {
     /** Returns true if the RPC is allowed while a backup is being restored. */
     default boolean worksDuringRestore() {
         return false;
-    }
-
-    /**
-     * Returns the single record that a valid request touches, whose size is used to estimate the command's cost, or
-     * null if the request may touch several.
-     */
-    default @Nullable RecordRef<?> onlyRecord(Q request) {
-        return null;
     }
 
     /** Returns the request without the fields that differ in each attempt, so that a retry can be recognized. */

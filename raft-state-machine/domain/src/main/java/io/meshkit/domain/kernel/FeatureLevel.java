@@ -10,8 +10,7 @@ import io.meshkit.v1.StateRow;
  *
  * <p>Members of two versions apply the same log and must produce the same state, so any change to commands, rows,
  * limits or decisions is gated: new fields and operations declare a level in their protos, and a handler checks
- * {@link CommandContext#featureLevel}. To add a level, increase {@link #NEWEST} by one with the first such change after
- * a release, and describe it in docs/reference/compatibility.md.
+ * {@link CommandContext#featureLevel}. Each release begins a new level; see docs/internals/releasing.md.
  */
 public final class FeatureLevel {
     /** The level of the first release, which has no notion of levels. */
@@ -127,8 +126,17 @@ public final class FeatureLevel {
     /** What the registry keeps of released locks, expired credentials and deleted shards is removed in the end. */
     public static final int UNUSED_RECORDS = 6;
 
-    /** The highest level that this version supports. Levels 1 to 5 are released and must not change. */
-    public static final int NEWEST = 6;
+    /**
+     * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
+     * until the quorum has raised itself to this one.
+     */
+    public static final int OLDEST_SERVED = 6;
+
+    /** The first release that supports {@link #OLDEST_SERVED}. */
+    public static final String OLDEST_SERVED_VERSION = "0.6.0";
+
+    /** The highest level that this version supports. Levels 1 to 6 are released and must not change. */
+    public static final int NEWEST = 7;
 
     private FeatureLevel() {}
 

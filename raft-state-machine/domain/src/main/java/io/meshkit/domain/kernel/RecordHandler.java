@@ -133,8 +133,8 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
         return true;
     }
 
-    @Override
-    public RecordRef<T> onlyRecord(Q request) {
+    /** Returns the record that the request changes. */
+    public RecordRef<T> targetOf(Q request) {
         return targetOfRequest.apply(request);
     }
 

@@ -8,7 +8,6 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.validation.Check;
@@ -44,11 +43,6 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
     @Override
     public boolean allowsLimitedBindings() {
         return true;
-    }
-
-    @Override
-    public RecordRef<?> onlyRecord(CampaignRequest request) {
-        return wrapped.onlyRecord(request);
     }
 
     @Override

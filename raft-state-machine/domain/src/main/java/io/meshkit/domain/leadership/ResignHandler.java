@@ -6,7 +6,6 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.validation.Check;
@@ -32,11 +31,6 @@ final class ResignHandler extends RecordHandlerWrapper<ResignRequest, Leadership
     @Override
     public boolean allowsLimitedBindings() {
         return true;
-    }
-
-    @Override
-    public RecordRef<?> onlyRecord(ResignRequest request) {
-        return wrapped.onlyRecord(request);
     }
 
     @Override

@@ -101,7 +101,7 @@ final class OwnerRanking {
             return allEqual;
         }
         return new ClusterSummaries()
-                .orderOfClusters(view, nodes.stream().map(NodeInfo::clusterId).toList(), owners.featureLevel())
+                .orderOfClusters(view, nodes.stream().map(NodeInfo::clusterId).toList())
                 .comparator(nodes, NodeInfo::clusterId, allEqual);
     }
 

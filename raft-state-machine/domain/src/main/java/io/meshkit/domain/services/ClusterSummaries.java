@@ -1,7 +1,6 @@
 package io.meshkit.domain.services;
 
 import io.meshkit.domain.clusters.ClusterKind;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.storage.StoreView;
@@ -51,15 +50,15 @@ public final class ClusterSummaries {
     /**
      * Returns the order for one service, in which only the targets of its own active clusters count. If all of its
      * peers there have been deregistered, restricted targets keep their positions, because only a caller with rights to
-     * such a cluster can make it a target. At older feature levels, the targets of all active clusters count.
+     * such a cluster can make it a target.
      */
-    public ClusterOrder order(StoreView view, List<ServiceInstance> instances, int featureLevel) {
+    public ClusterOrder order(StoreView view, List<ServiceInstance> instances) {
         return orderOfClusters(
-                view, instances.stream().map(ServiceInstance::clusterId).toList(), featureLevel);
+                view, instances.stream().map(ServiceInstance::clusterId).toList());
     }
 
     /** Like {@link #order}, for the clusters of any group of peers. An empty id stands for peers without a cluster. */
-    public ClusterOrder orderOfClusters(StoreView view, List<String> clusterIds, int featureLevel) {
+    public ClusterOrder orderOfClusters(StoreView view, List<String> clusterIds) {
         TreeMap<String, Summary> own = new TreeMap<>();
         clusterIds.forEach(clusterId -> own.computeIfAbsent(clusterId, id -> summary(view, id)));
         List<String> activeIds = inState(own, ClusterState.CLUSTER_STATE_ACTIVE);
@@ -70,8 +69,7 @@ public final class ClusterSummaries {
             int rank = Integer.MAX_VALUE;
             // The rank only decides between passive clusters, so most services need no cluster but their own.
             if (summary.state == ClusterState.CLUSTER_STATE_PASSIVE && passiveIds.size() > 1) {
-                boolean isGlobal =
-                        featureLevel < FeatureLevel.LOCAL_RANKING || (activeIds.isEmpty() && summary.isRestricted);
+                boolean isGlobal = activeIds.isEmpty() && summary.isRestricted;
                 rank = (isGlobal ? globalRanks(view) : localRanks).getOrDefault(hash(id), rank);
             }
             positions.put(id, new ClusterOrder.Position(summary.state, summary.priority, rank));

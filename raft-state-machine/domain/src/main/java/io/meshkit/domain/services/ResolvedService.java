@@ -1,7 +1,6 @@
 package io.meshkit.domain.services;
 
 import io.meshkit.api.ServiceRules;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Service;
@@ -39,7 +38,6 @@ public final class ResolvedService {
     private final ClusterOrder clusters;
     private final SortedMap<String, String> holders;
     private final boolean nameTaken;
-    private final int featureLevel;
     private final ServiceProtocol protocol;
     private final List<ServiceInstance> servingInstances = new ArrayList<>();
     private final TreeMap<String, Exclusion> exclusions = new TreeMap<>();
@@ -65,10 +63,9 @@ public final class ResolvedService {
             Collection<ServiceInstance> instances,
             Function<List<ServiceInstance>, ClusterOrder> clusters,
             SortedMap<String, String> holders,
-            boolean nameTaken,
-            int featureLevel) {
+            boolean nameTaken) {
         this.service = service;
-        this.featureLevel = featureLevel;
+
         this.nameTaken = nameTaken;
         // Shard workers of all namespaces register under the same role, and so appear as one service. Keep a worker
         // that is labelled with another namespace only if it holds one of this service's shards.
@@ -91,7 +88,7 @@ public final class ResolvedService {
         List<ServiceInstance> fallback = servingByDefault().isEmpty() ? ignoringSuspicion() : this.instances;
         this.withSuspects = fallback.equals(this.instances)
                 ? this
-                : new ResolvedService(service, fallback, clusters, holders, nameTaken, featureLevel);
+                : new ResolvedService(service, fallback, clusters, holders, nameTaken);
     }
 
     /** A subset with the weight 0 may still have available peers, and then does not need its suspect ones. */
@@ -184,11 +181,6 @@ public final class ResolvedService {
      */
     public ResolvedService orWithSuspects() {
         return withSuspects;
-    }
-
-    /** Returns what DNS and ResolveService answer. At older feature levels, only xDS falls back to suspect peers. */
-    public ResolvedService advertised() {
-        return featureLevel >= FeatureLevel.BOUNDED_HOLD ? withSuspects : this;
     }
 
     /** Returns true if DNS and Envoy's host-based routes resolve to this service. */

@@ -145,7 +145,7 @@ public final class ServiceFindings {
             peerIdsByExclusion.forEach((exclusion, ids) -> reasons.add(exclusion.reason() + ": " + ids.size()));
             add(
                     SERVICE_FINDING_KIND_NO_ENDPOINTS,
-                    resolution.advertised().servingByDefault().isEmpty()
+                    resolution.orWithSuspects().servingByDefault().isEmpty()
                             ? "no peer can receive calls" + reasons
                             : "no peer is available" + reasons + ", so the suspect ones still get its calls");
         }

@@ -68,7 +68,7 @@ public final class ServiceQueries {
             response.setSummary(ServiceSummaries.of(resolution))
                     .addAllEndpoints(ServiceSummaries.endpoints(resolution, client));
         } else {
-            response.addAllEndpoints(resolution.advertised().endpoints(client));
+            response.addAllEndpoints(resolution.orWithSuspects().endpoints(client));
         }
         return new QueryResult.Answered(response.build());
     }

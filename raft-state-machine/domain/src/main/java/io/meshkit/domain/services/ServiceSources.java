@@ -2,8 +2,6 @@ package io.meshkit.domain.services;
 
 import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
-import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rows.IndexScans;
@@ -43,7 +41,7 @@ public final class ServiceSources {
                     instances.add(instance);
                 }));
         ClusterSummaries clusters = new ClusterSummaries();
-        int featureLevel = FeatureLevel.of(StateRows.read(view));
+
         // DNS ignores case, so another service whose name differs only in case may own this DNS name.
         String dnsServiceName = DnsNames.resolve(view, name);
         return record == null && instances.isEmpty()
@@ -51,10 +49,9 @@ public final class ServiceSources {
                 : new ResolvedService(
                         selector.service(),
                         instances,
-                        members -> clusters.order(view, members, featureLevel),
+                        members -> clusters.order(view, members),
                         holders(view, selector.service().getShardNamespace()),
-                        dnsServiceName != null && !dnsServiceName.equals(name),
-                        featureLevel);
+                        dnsServiceName != null && !dnsServiceName.equals(name));
     }
 
     /** Passes a superset of the service's peers to the consumer: those in the selector's index, or else all peers. */

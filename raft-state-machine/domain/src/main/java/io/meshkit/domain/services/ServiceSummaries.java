@@ -22,7 +22,7 @@ public final class ServiceSummaries {
         }
         long healthy =
                 resolution.serving().stream().filter(ServiceInstance::healthy).count();
-        boolean unavailable = resolution.advertised().servingByDefault().isEmpty();
+        boolean unavailable = resolution.orWithSuspects().servingByDefault().isEmpty();
         return StateSummary.newBuilder()
                 .setState(unavailable ? "unavailable" : healthy < expected ? "degraded" : "healthy")
                 .setDetail(healthy + " of " + expected + " healthy")
@@ -45,7 +45,7 @@ public final class ServiceSummaries {
         TreeMap<String, ServiceInstance> instances = new TreeMap<>();
         resolution.instances().forEach(instance -> instances.put(instance.peerId(), instance));
         TreeMap<String, ServiceInstance> bestBySubset = new TreeMap<>();
-        List<ServiceEndpoint> endpoints = resolution.advertised().endpoints(client);
+        List<ServiceEndpoint> endpoints = resolution.orWithSuspects().endpoints(client);
         // The endpoints of a subset are sorted by priority, and the excluded ones come last.
         endpoints.forEach(
                 endpoint -> bestBySubset.putIfAbsent(endpoint.getSubset(), instances.get(endpoint.getPeerId())));

@@ -203,7 +203,7 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
 
     @SuppressWarnings("unchecked")
     private static <Q extends Message> byte[] keyOf(RecordHandler<Q, ?> handler, Message operation) {
-        return handler.onlyRecord((Q) operation).key();
+        return handler.targetOf((Q) operation).key();
     }
 
     @SuppressWarnings("unchecked")

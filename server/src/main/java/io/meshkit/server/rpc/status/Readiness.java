@@ -3,6 +3,7 @@ package io.meshkit.server.rpc.status;
 import io.grpc.Context;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.disk.DiskReports;
@@ -115,13 +116,18 @@ public final class Readiness {
                         + " are running and can reach each other: omnirelay quorum status");
     }
 
+    /** Returns false while the node's disk fails, or the quorum is at a feature level that is not served. */
+    public boolean isUsable() {
+        return !replica.diskStatus().unready() && replica.featureLevel() >= FeatureLevel.OLDEST_SERVED;
+    }
+
     public boolean isReady() {
         return isReady(Deadline.inMs(WAIT_MS));
     }
 
     /** Like {@link #isReady()}, but uses at most half of the remaining time, so that the caller can still respond. */
     boolean isReady(Deadline deadline) {
-        if (draining || replica.diskStatus().unready() || !initialized.getAsBoolean()) {
+        if (draining || !isUsable() || !initialized.getAsBoolean()) {
             return false;
         }
         return passedBarrierRecently() || (tryReadBarrier(Math.min(WAIT_MS, deadline.remainingMs() / 2)) && !draining);

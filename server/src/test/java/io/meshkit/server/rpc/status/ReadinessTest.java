@@ -27,6 +27,21 @@ class ReadinessTest {
             new ReadBarrier(replica, leader, new LeaderRetry(replica, new LeaderEvents(replica), () -> 300));
     private final Readiness readiness = new Readiness(replica, barrier, () -> true);
 
+    ReadinessTest() {
+        replica.raiseToNewestFeatureLevel();
+    }
+
+    @Test
+    void quorumAtALevelThatIsNotServed_isNotReady() {
+        try (FakeReplica old = new FakeReplica()) {
+            Readiness ofOld = new Readiness(old, barrier, () -> true);
+            assertThat(ofOld.isReady()).isFalse();
+
+            old.raiseToNewestFeatureLevel();
+            assertThat(ofOld.isReady()).isTrue();
+        }
+    }
+
     @Test
     void drained_refusesCallsRetryably() {
         readiness.drain();

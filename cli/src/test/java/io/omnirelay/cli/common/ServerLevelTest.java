@@ -1,0 +1,115 @@
+package io.omnirelay.cli.common;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.WhoAmIResponse;
+import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.FakeRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ServerLevelTest {
+    private static final String RESTRICTED_GRANT =
+            "mesh access bindings create --principal p --role mesh.lock --lock report";
+
+    @TempDir
+    Path directory;
+
+    private FakeRegistry registry;
+
+    @BeforeEach
+    void start() throws Exception {
+        registry = new FakeRegistry(directory);
+        Files.writeString(directory.resolve("mesh.yaml"), """
+                apiVersion: meshkit.io/v1
+                kind: Mesh
+                bindings: [{id: b, principal: p, role: mesh.lock, locks: [report]}]
+                """);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        registry.close();
+    }
+
+    private Cli.Result run(String line) {
+        return new Cli(directory)
+                .with("OMNIRELAY_CONTEXT", registry.context().toString())
+                .run(line.replace("FILE", directory.resolve("mesh.yaml").toString())
+                        .split(" "));
+    }
+
+    /** A released server does not say in WhoAmI which levels it supports. */
+    private void released(String version, int level, int levelMax) {
+        registry.on(
+                "WhoAmI",
+                _ -> WhoAmIResponse.newBuilder().addScopes("mesh.admin").build());
+        registry.on(
+                "GetQuorumStatus",
+                _ -> GetQuorumStatusResponse.newBuilder()
+                        .setNode("node-1")
+                        .setVersion(version)
+                        .setFeatureLevel(level)
+                        .setFeatureLevelMax(levelMax)
+                        .build());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mesh peers list",
+                "mesh services restrict pay --cluster eu",
+                "mesh import FILE",
+                "mesh export",
+                RESTRICTED_GRANT
+            })
+    void oldServer_isRefusedBeforeTheFirstCall(String line) {
+        released("0.5.0", 5, 5);
+
+        Cli.Result result = run(line);
+
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.err()).contains("node-1 runs version 0.5.0 at feature level 5", "to 0.6.0");
+        assertThat(registry.calls()).extracting(FakeRegistry.Call::method).containsOnly("GetQuorumStatus");
+    }
+
+    @Test
+    void lastReleaseThatIsNotFinalized_isRefusedWithTheCommandThatFinalizes() {
+        released("0.6.0", 5, 6);
+
+        assertThat(run("mesh peers list").err()).contains("omnirelay quorum upgrade finalize --yes");
+    }
+
+    @Test
+    void lastRelease_isAccepted() {
+        released("0.6.0", 6, 6);
+
+        assertThat(run(RESTRICTED_GRANT).exitCode()).isZero();
+        assertThat(registry.requests("GrantAccess")).hasSize(1);
+    }
+
+    @Test
+    void thisVersion_isNotAskedForItsStatus() {
+        assertThat(run("mesh peers list").exitCode()).isZero();
+        assertThat(registry.requests("GetQuorumStatus")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {RESTRICTED_GRANT, "mesh import FILE"})
+    void levelThatTheCallerMayNotRead_refusesOnlyRestrictedGrants(String line) {
+        registry.on("WhoAmI", _ -> WhoAmIResponse.getDefaultInstance());
+
+        Cli.Result result = run(line);
+
+        assertThat(result.out() + result.err()).contains("may be too old to restrict a binding");
+        assertThat(registry.requests("GrantAccess")).isEmpty();
+        assertThat(run("mesh peers create web-1").exitCode()).isZero();
+    }
+}

@@ -1,0 +1,128 @@
+package io.meshkit.server.members;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.rows.PositionTokens;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.lifecycle.BackgroundLoop;
+import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.MutationOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Raises the quorum of an older release to {@link FeatureLevel#OLDEST_SERVED} as soon as every member supports that
+ * level, so that old data opens without a further step. It runs on every member, because the leader may run a release
+ * that does not do this. Higher levels wait for the operator, who may still want to roll back. Thread-safe.
+ */
+public final class AutomaticUpgrade implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AutomaticUpgrade.class);
+    private static final String PRINCIPAL = "meshkit:upgrade";
+    private static final long INTERVAL_MS = 200;
+    private static final long PROPOSAL_TIMEOUT_MS = 10_000;
+
+    private final Replica replica;
+    private final String clusterId;
+    private final Upgrades upgrades;
+    private final BiFunction<Command, Deadline, CommandOutcome> proposer;
+    private final BackgroundLoop loop = new BackgroundLoop("automatic-upgrade", this::step);
+
+    private volatile Optional<RegistryException> obstacle = Optional.empty();
+
+    /**
+     * Creates the task without starting it.
+     *
+     * @param proposer sends a command to the leader, and waits for its outcome
+     */
+    public AutomaticUpgrade(
+            Replica replica,
+            String clusterId,
+            Upgrades upgrades,
+            BiFunction<Command, Deadline, CommandOutcome> proposer) {
+        this.replica = replica;
+        this.clusterId = clusterId;
+        this.upgrades = upgrades;
+        this.proposer = proposer;
+    }
+
+    public AutomaticUpgrade start() {
+        loop.start();
+        return this;
+    }
+
+    public boolean isDone() {
+        return replica.featureLevel() >= FeatureLevel.OLDEST_SERVED;
+    }
+
+    /** Returns what keeps the quorum from raising its level, if anything does. */
+    public Optional<RegistryException> obstacle() {
+        return isDone() ? Optional.empty() : obstacle;
+    }
+
+    private void step() throws InterruptedException {
+        if (isDone()) {
+            loop.close();
+            return;
+        }
+        try {
+            attempt();
+        } catch (RuntimeException e) {
+            LOG.debug("Failed to raise the feature level; will retry: {}", e.getMessage());
+        }
+        Thread.sleep(INTERVAL_MS);
+    }
+
+    void attempt() {
+        int level = replica.featureLevel();
+        try (StoreSnapshot view = replica.snapshot()) {
+            // A new quorum has no key until its leader has raised it to the newest level.
+            if (replica.leader().isEmpty() || !PositionTokens.hasKey(view, clusterId)) {
+                return;
+            }
+            if (StateMeta.checkNotRestoring(view).isPresent()) {
+                report(MemberErrors.restoreBlocksUpgrade(level));
+                return;
+            }
+        }
+        List<String> problems = upgrades.askMembers(FeatureLevel.OLDEST_SERVED).problems();
+        if (!problems.isEmpty()) {
+            report(MemberErrors.membersBlockUpgrade(level, problems));
+            return;
+        }
+        obstacle = Optional.empty();
+        Command command = Upgrades.raiseCommand(
+                PRINCIPAL,
+                MutationOptions.newBuilder()
+                        .setReason("feature level " + level + " is too old to be served")
+                        .build(),
+                FeatureLevel.OLDEST_SERVED,
+                FeatureLevel.OLDEST_SERVED_VERSION);
+        CommandOutcome outcome = proposer.apply(command, Deadline.inMs(PROPOSAL_TIMEOUT_MS));
+        if (outcome.hasRejection()) {
+            report(new RegistryException(outcome.getRejection()));
+        } else {
+            LOG.info("Raised the quorum's feature level from {} to {}", level, FeatureLevel.OLDEST_SERVED);
+        }
+    }
+
+    private void report(RegistryException error) {
+        ErrorDetail detail = error.detail();
+        if (obstacle.filter(known -> known.detail().equals(detail)).isEmpty()) {
+            LOG.warn("This node cannot serve clients: {}. {}", detail.getMessage(), detail.getHint());
+        }
+        obstacle = Optional.of(error);
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+    }
+}
