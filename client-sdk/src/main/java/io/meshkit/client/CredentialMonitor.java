@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * (ADR-0048). Obtain it from {@link MeshKitClient#credential()}.
  *
  * <p>Each check starts with the {@code WhoAmI} RPC, which every server version allows to every caller. A renewal
- * follows only if the response says that the token is renewable, so an older server never receives one. Thread-safe.
+ * follows only if the response says that the token is renewable. Thread-safe.
  */
 public final class CredentialMonitor implements BackgroundTask {
     /** The delay before the first check of a registry-issued token. Most CLI commands exit sooner, and skip it. */

@@ -430,7 +430,7 @@ class ArchitectureTest {
     }
 
     /**
-     * The exceptions follow from released classes, which cannot move. In each case, one public package has both an entry
+     * The exceptions follow from classes that the user docs show. In each case, one public package has both an entry
      * point and the types that the code behind it uses.
      */
     @Test
@@ -445,7 +445,7 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** The public package of the SDK is released, and cannot be split. */
+    /** The user docs show the classes in the public package of the SDK, so it is not split. */
     @Test
     void noPackage_hasMoreThanFortyFiles() {
         Map<String, Long> files = CLASSES.stream()
