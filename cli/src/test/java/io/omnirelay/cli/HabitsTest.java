@@ -68,7 +68,7 @@ class HabitsTest extends CommandFixture {
                     .peers[-1].id                                  | b
                     {range .peers[*]}{.id}={.role}{";"}{end}       | a=;b=w}"b;
                     {.peers[?(@.id=="b")].role}                    | w}"b
-                    {.peers[0].meta.labels.app\\.example/name}     | x
+                    {.peers[0].meta.labels['app.example/name']}    | x
                     {..labels['app.example/name']}                 | x
                     [{.nothing.at[3].all}]                         | []
                     """)
@@ -81,7 +81,7 @@ class HabitsTest extends CommandFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{.a", "{range .a[*]}", "{end}", "{.a[}", "{name}"})
+    @ValueSource(strings = {"{.a", "{range .a[*]}", "{end}", "{.a[0}", "{name}"})
     void jsonPath_malformed_isRefusedBeforeAnyChange(String template) {
         assertThat(cli.run("mesh", "peers", "create", "a", "-o", "jsonpath=" + template)
                         .exitCode())

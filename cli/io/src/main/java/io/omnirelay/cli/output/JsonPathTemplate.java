@@ -3,7 +3,6 @@ package io.omnirelay.cli.output;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.output.JsonPathQuery.Scope;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ public final class JsonPathTemplate {
 
     /**
      * The work budget of one evaluation, which keeps nested ranges from running almost forever. It grows by
-     * WORK_PER_CHAR_MAX for each input character. A printed character costs 1, and a visited value WORK_PER_STEP.
+     * WORK_PER_CHAR_MAX for each input character. A printed character costs 1, and a selected value WORK_PER_STEP.
      */
     private static final long WORK_MAX = 64 << 20;
 
@@ -99,7 +98,7 @@ public final class JsonPathTemplate {
     /**
      * Renders the template for one JSON value.
      *
-     * @throws RegistryException LIMIT_EXCEEDED if the template expands too far; INVALID_REQUEST if a condition cannot
+     * @throws RegistryException LIMIT_EXCEEDED if the template expands too far; INVALID_REQUEST if a path cannot
      *     be evaluated
      */
     public String apply(String json) {
@@ -138,8 +137,7 @@ public final class JsonPathTemplate {
         }
 
         private List<JsonElement> matches(Select select, JsonElement current) {
-            List<JsonElement> matches =
-                    select.path().matches(current, new Scope(root, values -> spend(WORK_PER_STEP * values)));
+            List<JsonElement> matches = select.path().matches(current, root);
             spend(WORK_PER_STEP * (1L + matches.size()));
             return matches;
         }

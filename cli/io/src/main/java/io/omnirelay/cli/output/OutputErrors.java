@@ -32,10 +32,10 @@ final class OutputErrors {
         return RegistryException.of(ErrorCode.ALREADY_EXISTS, file + " already exists", "Specify a new file.", cause);
     }
 
-    static RegistryException filterFailed(String filter, RuntimeException cause) {
+    static RegistryException pathFailed(String path, RuntimeException cause) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "--output: the JSONPath filter " + filter + " cannot be evaluated: " + cause.getMessage(),
+                "--output: the path " + path + " cannot be evaluated: " + cause.getMessage(),
                 "The command itself has run. See its whole output with -o json.",
                 cause);
     }

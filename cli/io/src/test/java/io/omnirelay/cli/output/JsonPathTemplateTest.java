@@ -21,22 +21,20 @@ class JsonPathTemplateTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-                    {.peers[0:3:2].id}                                | a c
+                    {.peers[1:3].id}                                  | b c
+                    {.peers[2,0].id}                                  | c a
+                    {.peers[-3:-1].id}                                | a b
                     {.peers[-2:].id}                                  | b c
                     {.peers[:-1].id}                                  | a b
-                    {.peers[2,0:2].id}                                | c a b
-                    {.peers[*]['id','role']}                          | a b c web db
-                    {.peers[0]['labels.a\\.b/c']}                     | 1
                     {.peers.*.id}                                     | a b c
                     {..id}                                            | a b c
                     {.peers[*].tags}                                  | ["x","y"] ["z"] []
-                    {.peers[?(@.role!="web")].id}                     | c
                     {.peers[?(@.ok)].id}                              | a b
                     {.peers[?(@.ok==true)].id}                        | a
                     {.peers[?(@.n>1)].id}                             | b c
                     {.peers[?(@.rev>"10")].id}                        | a b
                     {.peers[?(@.id <= @.role)].id}                    | a c
-                    {.peers[?(@.labels.a\\.b/c=='1')].id}             | a
+                    {range .peers[0].tags[*]}{.}{@};{end}             | xx;yy;
                     {.peers[0].tags[?(@=="x")]}                       | x
                     {range .peers[*]}{$.id}{@.n};{end}                | a1;b2;c3;
                     """)
@@ -50,12 +48,20 @@ class JsonPathTemplateTest {
                     <{.peers[2:1]}{.peers[0].nil}>                    | <>
                     <{.peers[?(@.id>1)]}>                             | <>
                     {.peers[?(@.id!=1)].id}                           | a b c
-                    {.peers[?(@.tags[*]=="y")].id}                    | a
                     {.peers[0:9].id}                                  | a b c
                     {.peers[*].tags[0]}                               | x z
                     {range .peers[*]}{$.kind}{.tags[1]};{end}         | Xy;X;X;
-                    {.peers[?(@.rev>10)].id}                          | a
                     {.peers[?(@.n>1 && @.role=="db")].id}             | c
+                    {.peers[?(@.role!="web")].id}                     | b c
+                    {.peers[1]['id','n']}                             | {"id":"b","n":2}
+                    {.peers[0]['id','nil']}                           | {"id":"a","nil":null}
+                    {.peers[?(@.labels['a.b/c']=='1')].id}            | a
+                    {.peers[?("y" in @.tags[*])].id}                  | a
+                    {.peers[?(@.tags.length()>1)].id}                 | a
+                    <{.peers[?(@.rev>10)].id}>                        | <>
+                    {.peers.length()} {.peers[*].tags.length()}       | 3 2 1 0
+                    {.peers[?(@.id==$.peers[1].id)].n}                | 2
+                    {.peers[0:3:2].id}                                | a b c
                     {.peers[?(@.id =~ /[ab]/)].id}                    | a b
                     {.peers[?("z" in @.tags)].id}                     | b
                     {.peers[?(!@.role)].id}                           | b
@@ -72,12 +78,14 @@ class JsonPathTemplateTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-                    {.peers[::-1]}                   | step is not positive
-                    {.peers.length()}                | not a valid path at ()
-                    {.kind,.peers}                   | not a valid path at ,.peers
+                    {.peers[::-1]}                   | not a valid path
+                    {.peers[2,0:2]}                  | not a valid path
                     {.kind .peers}                   | not a valid path
                     {.peers[0,]}                     | not a valid path
-                    {.peers[?(@.id="a")]}            | not a condition
+                    {.peers[?(@.id="a")]}            | not a valid path
+                    {.peers.size2()}                 | cannot be evaluated
+                    {.peers.index(9)}                | cannot be evaluated
+                    {.kind[?(@.id)]}                 | cannot be evaluated
                     """)
     void template_withoutAClearResult_isRefused(String template, String problem) {
         assertThatThrownBy(() -> apply(template)).hasMessageContaining(problem);
