@@ -7,17 +7,18 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A minimal DER (X.690) encoder and parser for converting private keys to PKCS#8. It exists so that clients do not need
- * Bouncy Castle.
+ * A minimal DER (X.690) encoder and parser for private keys and signing requests. It exists so that clients do not need
+ * Bouncy Castle: without it, Netty and the JDK read neither PKCS#1 nor SEC1.
  */
-final class Der {
+public final class Der {
+    public static final int BIT_STRING = 0x03;
     static final int OCTET_STRING = 0x04;
-    static final int SEQUENCE = 0x30;
+    public static final int SEQUENCE = 0x30;
 
     private Der() {}
 
     /** Encodes an element whose content is the concatenation of the parts. */
-    static byte[] encodeElement(int tag, byte[]... parts) {
+    public static byte[] encodeElement(int tag, byte[]... parts) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         Arrays.stream(parts).forEach(content::writeBytes);
         int length = content.size();

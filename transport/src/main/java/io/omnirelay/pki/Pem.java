@@ -25,6 +25,8 @@ public final class Pem {
 
     private static final Set<String> CERTIFICATE_LABELS = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
 
+    static final String SIGNING_REQUEST_LABEL = "CERTIFICATE REQUEST";
+
     private Pem() {}
 
     public static String encode(X509Certificate certificate) {
@@ -99,6 +101,11 @@ public final class Pem {
      */
     public static PrivateKey anyPrivateKey(String pem, String file) throws GeneralSecurityException {
         return PrivateKeys.read(pem, file);
+    }
+
+    /** Encodes a PKCS #10 certificate signing request. */
+    public static String encodeSigningRequest(byte[] der) {
+        return wrap(SIGNING_REQUEST_LABEL, der);
     }
 
     private static String wrap(String label, byte[] der) {

@@ -8,7 +8,6 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
-import java.util.Base64;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -25,8 +24,6 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
  * @param publicKey EC on P-256 or P-384, or RSA of 2048–4096 bits
  */
 public record SigningRequest(PublicKey publicKey) {
-    private static final String BEGIN = "-----BEGIN CERTIFICATE REQUEST-----";
-    private static final String END = "-----END CERTIFICATE REQUEST-----";
     private static final int RSA_BITS_MIN = 2_048;
     private static final int RSA_BITS_MAX = 4_096;
 
@@ -36,14 +33,12 @@ public record SigningRequest(PublicKey publicKey) {
      * @throws GeneralSecurityException if there is no request, its signature is invalid, or its key is unsupported
      */
     public static SigningRequest parse(String pem) throws GeneralSecurityException {
-        int begin = pem.indexOf(BEGIN);
-        int end = pem.indexOf(END);
-        if (begin < 0 || end < begin) {
-            throw new GeneralSecurityException("there is no PEM certificate request in the text");
-        }
+        PemBlock block = PemBlock.parseAll(pem).stream()
+                .filter(each -> each.label().equals(Pem.SIGNING_REQUEST_LABEL))
+                .findFirst()
+                .orElseThrow(() -> new GeneralSecurityException("there is no PEM certificate request in the text"));
         try {
-            byte[] der = Base64.getMimeDecoder().decode(pem.substring(begin + BEGIN.length(), end));
-            JcaPKCS10CertificationRequest request = new JcaPKCS10CertificationRequest(der);
+            JcaPKCS10CertificationRequest request = new JcaPKCS10CertificationRequest(block.der());
             PublicKey key = request.getPublicKey();
             checkKeyType(key);
             if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
@@ -66,8 +61,7 @@ public record SigningRequest(PublicKey publicKey) {
             byte[] der = new JcaPKCS10CertificationRequestBuilder(new X500Name(new RDN[0]), keys.getPublic())
                     .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
                     .getEncoded();
-            String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-            return BEGIN + "\n" + body + "\n" + END + "\n";
+            return Pem.encodeSigningRequest(der);
         } catch (OperatorCreationException | IOException e) {
             throw new IllegalStateException("failed to sign the certificate request with the private key", e);
         }

@@ -1,30 +1,28 @@
 package io.meshkit.client.internal.joining;
 
 import io.omnirelay.internal.secrets.Sha256;
-import java.io.ByteArrayOutputStream;
+import io.omnirelay.pki.Der;
+import io.omnirelay.pki.Pem;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
-import java.util.Base64;
 
 /**
  * Generates EC key pairs and certificate signing requests (PKCS #10, RFC 2986) for joining the registry or renewing a
- * certificate. The requests have an empty subject, because the registry assigns the identity. They are DER-encoded by
- * hand to avoid a dependency.
+ * certificate. The requests have an empty subject, because the registry assigns the identity. They are encoded
+ * without Bouncy Castle, which the SDK does not depend on.
  */
 public final class Pkcs10 {
-    private static final int SEQUENCE = 0x30;
-    private static final int BIT_STRING = 0x03;
     /** Version 0 and an empty subject name. The key and the empty attributes follow. */
-    private static final byte[] VERSION_AND_NAME = {0x02, 0x01, 0x00, SEQUENCE, 0x00};
+    private static final byte[] VERSION_AND_NAME = {0x02, 0x01, 0x00, Der.SEQUENCE, 0x00};
 
     private static final byte[] NO_ATTRIBUTES = {(byte) 0xA0, 0x00};
     /** ecdsa-with-SHA256, 1.2.840.10045.4.3.2. */
     private static final byte[] ECDSA_SHA256 = {
-        SEQUENCE, 0x0A, 0x06, 0x08, 0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 0x04, 0x03, 0x02
+        Der.SEQUENCE, 0x0A, 0x06, 0x08, 0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 0x04, 0x03, 0x02
     };
 
     private Pkcs10() {}
@@ -47,12 +45,11 @@ public final class Pkcs10 {
 
     /** Returns a signed certificate request for the key pair, in PEM format. */
     public static String pem(KeyPair keys) throws GeneralSecurityException {
-        byte[] info = encodeDer(SEQUENCE, VERSION_AND_NAME, keys.getPublic().getEncoded(), NO_ATTRIBUTES);
+        byte[] info = Der.encodeElement(
+                Der.SEQUENCE, VERSION_AND_NAME, keys.getPublic().getEncoded(), NO_ATTRIBUTES);
         // A DER bit string begins with its number of unused bits, here 0.
-        byte[] signature = encodeDer(BIT_STRING, new byte[1], sign(keys.getPrivate(), info));
-        String body = Base64.getMimeEncoder(64, new byte[] {'\n'})
-                .encodeToString(encodeDer(SEQUENCE, info, ECDSA_SHA256, signature));
-        return "-----BEGIN CERTIFICATE REQUEST-----\n" + body + "\n-----END CERTIFICATE REQUEST-----\n";
+        byte[] signature = Der.encodeElement(Der.BIT_STRING, new byte[1], sign(keys.getPrivate(), info));
+        return Pem.encodeSigningRequest(Der.encodeElement(Der.SEQUENCE, info, ECDSA_SHA256, signature));
     }
 
     /** Signs the message with ECDSA and SHA-256. */
@@ -61,25 +58,5 @@ public final class Pkcs10 {
         signer.initSign(key);
         signer.update(message);
         return signer.sign();
-    }
-
-    private static byte[] encodeDer(int tag, byte[]... parts) {
-        ByteArrayOutputStream content = new ByteArrayOutputStream();
-        for (byte[] part : parts) {
-            content.writeBytes(part);
-        }
-        ByteArrayOutputStream encoded = new ByteArrayOutputStream();
-        encoded.write(tag);
-        int length = content.size();
-        if (length >= 0x80) {
-            int bytes = length > 0xFF ? 2 : 1;
-            encoded.write(0x80 | bytes);
-            if (bytes == 2) {
-                encoded.write(length >>> 8);
-            }
-        }
-        encoded.write(length & 0xFF);
-        encoded.writeBytes(content.toByteArray());
-        return encoded.toByteArray();
     }
 }
