@@ -11,8 +11,8 @@ import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.internal.secrets.Tokens;
 import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -182,7 +182,7 @@ public final class CredentialMonitor implements BackgroundTask {
         Path file = certificate;
         if (file != null && identity.getMethod().equals("mtls")) {
             try {
-                return Pem.certificates(Files.readString(file)).stream()
+                return Pem.certificates(TextFiles.readPem(file)).stream()
                         .findFirst()
                         .map(clientCertificate -> Duration.between(
                                 clientCertificate.getNotBefore().toInstant(),

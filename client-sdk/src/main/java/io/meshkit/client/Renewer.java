@@ -13,6 +13,7 @@ import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.CredentialFiles;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public final class Renewer {
     public X509Certificate certificate() {
         Path file = directory.resolve(JoinedIdentity.CERTIFICATE_FILE);
         try {
-            return Pem.certificate(Files.readString(file));
+            return Pem.certificate(TextFiles.readPem(file));
         } catch (IOException | CertificateException e) {
             throw ClientErrors.unreadableCertificate(file, e);
         }

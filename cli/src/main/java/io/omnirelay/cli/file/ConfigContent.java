@@ -4,11 +4,12 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
-import io.omnirelay.cli.input.Encodings;
 import io.omnirelay.cli.input.InputErrors;
 import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Names;
+import io.omnirelay.transport.internal.TextFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -63,7 +64,7 @@ public final class ConfigContent {
     public static ConfigDocument parse(String name, String format, String file, String text) {
         ConfigDocument.Builder config = ConfigDocument.newBuilder().setName(name);
         if (format.equals(STRUCTURED)) {
-            return config.setDocument(StructReader.parse(file, stripByteOrderMark(text)))
+            return config.setDocument(StructReader.parse(file, TextFiles.withoutByteOrderMark(text)))
                     .build();
         }
         config.getTextBuilder()
@@ -74,30 +75,38 @@ public final class ConfigContent {
         return config.build();
     }
 
-    public static String stripByteOrderMark(String text) {
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
-    }
-
     /**
-     * Reads a file, or standard input for "-", preserving its byte order mark and line endings.
+     * Reads a file, or standard input for "-", preserving its line endings and the byte order mark of UTF-8.
      *
      * @param notes receives a message if the file is converted from UTF-16 or UTF-32
      */
     public static String read(String file, InputStream standardInput, Consumer<String> notes) {
-        byte[] bytes;
         try (InputStream in = file.equals("-") ? standardInput : Files.newInputStream(Path.of(file))) {
-            bytes = in.readNBytes(BYTES_MAX + 1);
+            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw ImportFileErrors.documentTooLarge(file);
+            }
+            Charset charset = charset(bytes);
+            String text = decode(file, bytes, charset);
+            if (text.contains("\0")) {
+                throw InputErrors.zeroBytes(file);
+            }
+            if (charset.equals(StandardCharsets.UTF_8)) {
+                return text;
+            }
+            notes.accept(file + " is in " + charset + ", and is converted to UTF-8");
+            return TextFiles.withoutByteOrderMark(text);
         } catch (IOException e) {
             throw ImportFileErrors.unreadableDocument(file, e);
         }
-        if (bytes.length > BYTES_MAX) {
-            throw ImportFileErrors.documentTooLarge(file);
-        }
-        Charset charset = Encodings.detect(bytes);
-        if (!charset.equals(StandardCharsets.UTF_8)) {
-            notes.accept(file + " is in " + charset + ", and is converted to UTF-8");
-        }
-        return decode(file, bytes, charset);
+    }
+
+    /** The API reference promises UTF-32 for config documents, whose byte order mark TextFiles does not know. */
+    private static Charset charset(byte[] bytes) throws IOException {
+        int head = bytes.length < Integer.BYTES ? 0 : ByteBuffer.wrap(bytes).getInt();
+        return head == 0xFFFE0000 || head == 0x0000FEFF
+                ? StandardCharsets.UTF_32
+                : TextFiles.charset(new ByteArrayInputStream(bytes));
     }
 
     /** @throws RegistryException INVALID_REQUEST with the line of the first malformed character */

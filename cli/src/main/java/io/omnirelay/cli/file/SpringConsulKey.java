@@ -1,6 +1,7 @@
 package io.omnirelay.cli.file;
 
 import io.meshkit.v1.ConfigFormat;
+import io.omnirelay.transport.internal.TextFiles;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ record SpringConsulKey(String application, String profile) {
 
     /** Guesses the format from the first line that is not a comment, because Consul does not store it. */
     static ConfigFormat formatOf(String value) {
-        String firstLine = ConfigContent.stripByteOrderMark(value)
+        String firstLine = TextFiles.withoutByteOrderMark(value)
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#") && !line.startsWith("!"))

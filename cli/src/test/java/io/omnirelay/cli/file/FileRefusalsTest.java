@@ -29,12 +29,33 @@ class FileRefusalsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void wideEncoding_isRecognized_withOrWithoutItsMark(String charset) {
-        for (String text : List.of("city=Köln\n", "\uFEFFcity=Köln\n")) {
-            assertThat(ConfigContent.read("-", input(text, charset), note -> {}))
-                    .isEqualTo("city=Köln\n");
-            assertThat(YamlText.read("-", input(text, charset))).isEqualTo("city=Köln\n");
-        }
+    void configDocument_inAWideEncoding_isConverted(String charset) {
+        assertThat(ConfigContent.read("-", input("\uFEFFcity=Köln\r\n", charset), note -> {}))
+                .isEqualTo("city=Köln\r\n");
+    }
+
+    @Test
+    void configDocument_inUtf8_keepsItsByteOrderMark() {
+        assertThat(ConfigContent.read("-", input("\uFEFFcity=Köln\r\n", "UTF-8"), note -> {}))
+                .isEqualTo("\uFEFFcity=Köln\r\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void wideEncoding_withoutAByteOrderMark_isRefused(String charset) {
+        assertThatThrownBy(() -> ConfigContent.read("-", input("a: 1\n", charset), note -> {}))
+                .hasMessageContaining("without a byte order mark");
+        assertThatThrownBy(() -> YamlText.read("-", input("a: 1\n", charset)))
+                .hasMessageContaining("without a byte order mark");
+        assertThatThrownBy(() -> records(input("a: 1\n", charset))).hasMessageContaining("save the file as UTF-8");
+    }
+
+    @Test
+    void utf32_isNotMistakenForUtf16() {
+        assertThatThrownBy(() -> YamlText.read("-", input("\uFEFFa: 1\n", "UTF-32LE")))
+                .hasMessageContaining("zero bytes");
+        assertThatThrownBy(() -> records(input("\uFEFFa: 1\n", "UTF-32LE")))
+                .hasMessageContaining("save the file as UTF-8");
     }
 
     @Test

@@ -8,6 +8,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
+import io.omnirelay.transport.internal.TextFiles;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.DumperOptions;
@@ -25,13 +26,15 @@ final class FormatRules {
         return Stream.of(yaml(), jackson(), gson());
     }
 
-    /** Other packages may walk the nodes that the reader returns, and report its errors. */
+    /** Other packages may walk the nodes that the reader returns, and report its errors. TextFiles decodes text. */
     private static ArchRule yaml() {
         DescribedPredicate<JavaClass> results = resideInAnyPackage("..nodes", "..error")
                 .or(belongToAnyOf(DumperOptions.FlowStyle.class, DumperOptions.ScalarStyle.class));
         return noClasses()
                 .that()
                 .resideOutsideOfPackage(PACKAGE)
+                .and()
+                .doNotBelongToAnyOf(TextFiles.class)
                 .should()
                 .dependOnClassesThat(resideInAPackage("org.yaml..").and(DescribedPredicate.not(results)));
     }

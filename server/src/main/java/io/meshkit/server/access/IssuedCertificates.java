@@ -11,8 +11,8 @@ import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -118,7 +118,7 @@ public final class IssuedCertificates {
             return false;
         }
         try {
-            List<X509Certificate> chain = Pem.certificates(Files.readString(workloadCaFile));
+            List<X509Certificate> chain = Pem.certificates(TextFiles.readPem(workloadCaFile));
             if (!chain.get(0).getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
                 return false;
             }

@@ -2,6 +2,7 @@ package io.omnirelay.internal.files;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -43,6 +44,9 @@ public final class FileErrors {
         if (e instanceof FileSystemException fileSystemError) {
             String known = REASONS.get(e.getClass());
             return known != null ? known : fileSystemError.getReason();
+        }
+        if (e instanceof CharacterCodingException) {
+            return "the file is not in UTF-8; save it with that encoding";
         }
         return e instanceof FileNotFoundException ? parenthesizedPart(e.getMessage()) : e.getMessage();
     }

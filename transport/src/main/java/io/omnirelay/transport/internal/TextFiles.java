@@ -1,27 +1,43 @@
 package io.omnirelay.transport.internal;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.InputStream;
+import java.io.Reader;
+import java.io.StringWriter;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
- * Reads text files that users edit, accepting UTF-8 or UTF-16 with an optional byte order mark. Windows shells write
- * UTF-16, and Windows editors put a byte order mark before UTF-8.
+ * Reads text files that users edit: UTF-8, or UTF-16 with a byte order mark. Windows shells write UTF-16, and Windows
+ * editors put a byte order mark before UTF-8. Other encodings are not guessed, because a wrong guess garbles text.
  */
 public final class TextFiles {
     private TextFiles() {}
 
+    /** Returns a reader that skips the byte order mark, and throws a CharacterCodingException for malformed text. */
+    public static Reader reader(InputStream bytes) {
+        return new UnicodeReader(bytes);
+    }
+
+    /** Returns the encoding in which {@link #reader} would read the stream, and closes the stream. */
+    public static Charset charset(InputStream bytes) throws IOException {
+        try (UnicodeReader reader = new UnicodeReader(bytes)) {
+            // The reader chooses the encoding when it is first read.
+            int unused = reader.read(new char[0]);
+            return Charset.forName(reader.getEncoding());
+        }
+    }
+
     /** Returns the text of the file, without a byte order mark. */
     public static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        try {
-            String text =
-                    charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        try (InputStream bytes = Files.newInputStream(file)) {
+            StringWriter text = new StringWriter();
+            reader(bytes).transferTo(text);
+            return text.toString();
         } catch (CharacterCodingException e) {
             throw new IOException("the file is not in UTF-8; save it with that encoding", e);
         }
@@ -30,15 +46,10 @@ public final class TextFiles {
     /** Reads a PEM file without rejecting invalid characters, because only its ASCII blocks matter. */
     public static String readPem(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        return new String(bytes, charset(bytes));
+        return withoutByteOrderMark(new String(bytes, charset(new ByteArrayInputStream(bytes))));
     }
 
-    /** Returns UTF-16 if the bytes begin with its byte order mark (FE FF or FF FE), and otherwise UTF-8. */
-    public static Charset charset(byte[] firstBytes) {
-        // FE and FF differ only in the lowest bit, so the XOR is 1 if the second byte is the other of the two.
-        boolean isUtf16 = firstBytes.length >= 2
-                && (firstBytes[0] == (byte) 0xFE || firstBytes[0] == (byte) 0xFF)
-                && (firstBytes[0] ^ firstBytes[1]) == 1;
-        return isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    public static String withoutByteOrderMark(String text) {
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 }

@@ -27,6 +27,15 @@ public final class InputErrors {
                         + " the text without an error.");
     }
 
+    /** ASCII text in UTF-16 or UTF-32 is also valid UTF-8, and only its zero bytes show the mistake. */
+    public static RegistryException zeroBytes(String file) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file
+                        + " contains zero bytes, so it is binary, or in an encoding such as UTF-16 without a byte order mark",
+                "Save it as UTF-8, or convert it with iconv -f ENCODING -t utf-8.");
+    }
+
     static RegistryException tooLarge(String file, int bytesMax) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,

@@ -2,6 +2,7 @@ package io.omnirelay.cli.input;
 
 import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.TemporaryFile;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,14 +10,13 @@ import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A command's input file, which can be read repeatedly from its beginning. Input from standard input or a pipe is
- * copied to a temporary file, which {@link #close} deletes. UTF-8, UTF-16 and UTF-32 are detected.
+ * copied to a temporary file, which {@link #close} deletes. {@link TextFiles} decodes it.
  */
 public final class TextFile implements AutoCloseable {
 
@@ -69,24 +69,7 @@ public final class TextFile implements AutoCloseable {
 
     /** Reads from the first character, without a byte order mark. Malformed text throws a CharacterCodingException. */
     public Reader reader() throws IOException {
-        InputStream bytes = Files.newInputStream(path);
-        try {
-            byte[] head = bytes.readNBytes(Encodings.HEAD_BYTES);
-            bytes.close();
-            bytes = Files.newInputStream(path);
-            Charset charset = Encodings.detect(head);
-            if (charset == StandardCharsets.UTF_8 && hasUtf8Bom(head)) {
-                bytes.skipNBytes(3);
-            }
-            return new BufferedReader(new InputStreamReader(bytes, charset.newDecoder()), 1 << 16);
-        } catch (IOException e) {
-            bytes.close();
-            throw e;
-        }
-    }
-
-    private static boolean hasUtf8Bom(byte[] head) {
-        return head.length >= 3 && head[0] == (byte) 0xEF && head[1] == (byte) 0xBB && head[2] == (byte) 0xBF;
+        return new BufferedReader(TextFiles.reader(Files.newInputStream(path)), 1 << 16);
     }
 
     /** Returns true if the file is truncated: it begins with {@code firstLine} but lacks {@code lastLine}. */
@@ -110,10 +93,14 @@ public final class TextFile implements AutoCloseable {
         if (!(cause instanceof CharacterCodingException)) {
             return InputErrors.unreadable(name, cause);
         }
-        try (InputStream headStream = Files.newInputStream(path);
-                InputStream fullStream = Files.newInputStream(path)) {
-            Charset charset = Encodings.detect(headStream.readNBytes(Encodings.HEAD_BYTES));
-            return InputErrors.wrongEncoding(name, charset, Encodings.malformedLine(fullStream, charset));
+        try (InputStream bytes = Files.newInputStream(path)) {
+            Charset charset = TextFiles.charset(Files.newInputStream(path));
+            // Unlike reader(), an InputStreamReader continues after malformed text, and puts U+FFFD in its place.
+            long validLines = new BufferedReader(new InputStreamReader(bytes, charset))
+                    .lines()
+                    .takeWhile(line -> !line.contains("\uFFFD"))
+                    .count();
+            return InputErrors.wrongEncoding(name, charset, validLines + 1);
         } catch (IOException e) {
             return InputErrors.unreadable(name, e);
         }

@@ -50,6 +50,9 @@ public final class YamlText {
                     throw InputErrors.tooLarge(file, BYTES_MAX);
                 }
             }
+            if (content.indexOf("\0") >= 0) {
+                throw InputErrors.zeroBytes(file);
+            }
             return content.toString();
         } catch (IOException e) {
             throw text.readError(e);

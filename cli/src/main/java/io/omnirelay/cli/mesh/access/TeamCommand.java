@@ -28,8 +28,8 @@ import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -305,7 +305,7 @@ public final class TeamCommand implements Callable<Integer> {
     /** Returns only the certificates of a PEM file, without any private key. */
     private static String certificatesOf(Path file) throws IOException {
         try {
-            return Pem.certificates(Files.readString(file)).stream()
+            return Pem.certificates(TextFiles.readPem(file)).stream()
                     .map(Pem::encode)
                     .collect(Collectors.joining());
         } catch (CertificateException e) {

@@ -9,8 +9,6 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,11 +58,11 @@ public final class JoinFlags {
      *
      * @throws RegistryException INVALID_REQUEST if it is missing or malformed; the message never contains it
      */
-    public JoinTicket readJoinToken(Streams streams) throws IOException {
+    public JoinTicket readJoinToken(Streams streams) {
         return JoinTicket.parse(readTokenText(streams));
     }
 
-    private String readTokenText(Streams streams) throws IOException {
+    private String readTokenText(Streams streams) {
         if (token != null && tokenFile != null) {
             throw OptionValues.conflict("--token-file", "--token");
         }
@@ -81,14 +79,14 @@ public final class JoinFlags {
             }
             return environmentToken;
         }
-        if (!tokenFile.equals("-")) {
-            try {
+        try {
+            if (!tokenFile.equals("-")) {
                 return TextFiles.read(Path.of(tokenFile));
-            } catch (IOException e) {
-                throw CertificateErrors.unreadableTokenFile(tokenFile, e);
             }
+            String line = new BufferedReader(TextFiles.reader(streams.in())).readLine();
+            return line == null ? "" : line;
+        } catch (IOException e) {
+            throw CertificateErrors.unreadableTokenFile(tokenFile, e);
         }
-        String line = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();
-        return line == null ? "" : line;
     }
 }

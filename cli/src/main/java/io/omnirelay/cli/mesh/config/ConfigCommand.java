@@ -17,7 +17,6 @@ import io.meshkit.v1.PatchConfigRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.input.YamlText;
@@ -30,6 +29,7 @@ import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.mesh.watch.WatchedKind;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.transport.internal.TextFiles;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -137,7 +137,7 @@ public final class ConfigCommand {
         if (!config.hasText() || streams.rows() != Streams.Rows.FITTING) {
             mesh.printDetails(config);
         } else if (streams.outTerminal()) {
-            ConfigContent.stripByteOrderMark(config.getText().getContent())
+            TextFiles.withoutByteOrderMark(config.getText().getContent())
                     .lines()
                     .forEach(streams.out()::println);
         } else {

@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.peers;
 
 import io.omnirelay.agent.consul.ConsulSettings;
 import io.omnirelay.cli.common.StateDirectory;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -188,9 +189,7 @@ final class ConsulOptions {
 
     private static String token(@Nullable Path file) {
         try {
-            String token = file == null
-                    ? ""
-                    : Files.readString(file).replace("\uFEFF", "").strip();
+            String token = file == null ? "" : TextFiles.read(file).strip();
             if (!token.matches("\\p{Graph}*")) {
                 throw PeerErrors.malformedToken(file);
             }
