@@ -146,6 +146,7 @@
     <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <httpcore.version>5.4.4</httpcore.version>
     <jackson.version>2.23.0</jackson.version>
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <jetty.version>12.1.5</jetty.version>
@@ -559,6 +560,11 @@
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
         <version>${java-diff-utils.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
       </dependency>
       <dependency>
         <groupId>com.jayway.jsonpath</groupId>

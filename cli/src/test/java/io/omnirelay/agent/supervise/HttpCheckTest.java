@@ -4,15 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.meshkit.v1.ProbeResult;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -67,6 +71,86 @@ class HttpCheckTest {
                         .result()
                         .getMessage())
                 .contains("not HTTP");
+    }
+
+    @Test
+    void response_thatRepeatsTheRequestLine_failsWithoutItsSecrets() throws Exception {
+        assertThat(exchange("http://127.0.0.1:PORT/?key=sesame", "GET /?key=sesame HTTP/1.1\r\n")
+                        .result()
+                        .getMessage())
+                .contains("not HTTP")
+                .doesNotContain("sesame");
+    }
+
+    @Test
+    void response_withALongHeader_passes() throws Exception {
+        String response = "HTTP/1.1 204 No Content\r\nPolicy: " + "x".repeat(50_000) + "\r\n\r\n";
+
+        assertThat(exchange("http://127.0.0.1:PORT", response).result().getMessage())
+                .isEqualTo("status 204");
+    }
+
+    @Test
+    void response_withAnEndlessBody_passes() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            Thread.startVirtualThread(new FutureTask<Void>(() -> {
+                try (Socket socket = server.accept()) {
+                    socket.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
+                    while (true) {
+                        socket.getOutputStream().write(new byte[4096]);
+                    }
+                }
+            }));
+
+            assertThat(HealthChecksTest.run(HealthChecks.parse("http://127.0.0.1:" + server.getLocalPort()))
+                            .getMessage())
+                    .isEqualTo("status 200");
+        }
+    }
+
+    @Test
+    void redirect_toAnotherDomain_keepsTheBodyButNotTheCredentials() throws Exception {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        int port = server.getAddress().getPort();
+        server.createContext("/", exchange -> {
+            String path = exchange.getRequestURI().getPath();
+            requests.add(exchange.getRequestMethod() + " " + path + " "
+                    + new String(exchange.getRequestBody().readAllBytes(), UTF_8) + " "
+                    + exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.getResponseHeaders().add("Location", path.equals("/a") ? "b" : "//localhost:" + port + "/c");
+            exchange.sendResponseHeaders(path.equals("/c") ? 204 : 307, -1);
+            exchange.close();
+        });
+        server.start();
+        try {
+            ProbeResult result = HealthChecksTest.run(HealthChecks.parse("http://127.0.0.1:" + port + "/a").toBuilder()
+                    .putAllParams(Map.of(
+                            "followRedirects", "true", "method", "POST", "body", "ü", "headers", "Authorization: x"))
+                    .build());
+
+            assertThat(result.getMessage()).isEqualTo("status 204");
+            assertThat(requests).containsExactly("POST /a ü x", "POST /b ü x", "POST /c ü null");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    /** The name also has the address ::1, whose refusal must not hide the cause. */
+    @Test
+    void failedHandshake_isReportedWithItsCause() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            Thread.startVirtualThread(new FutureTask<>(() -> {
+                try (Socket socket = server.accept()) {
+                    socket.getOutputStream().write(OK.getBytes(UTF_8));
+                    return socket.getInputStream().readAllBytes();
+                }
+            }));
+
+            assertThat(HealthChecksTest.run(HealthChecks.parse("https://localhost:" + server.getLocalPort()))
+                            .getMessage())
+                    .contains("unrecognized SSL message");
+        }
     }
 
     @ParameterizedTest

@@ -9,7 +9,9 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 
 /**
  * An HTTP health check of a local service, run by {@code mesh agent} and {@code mesh run}. It passes if a request
@@ -51,29 +53,24 @@ final class HttpCheck implements Probe {
         trust = CheckTrust.of(params);
     }
 
-    private static byte[] encode(Hop hop) {
-        String method = hop.method();
-        CheckUrl url = hop.url();
-        String body = hop.body();
-        StringBuilder request = new StringBuilder(method + " " + url.requestTarget() + " HTTP/1.1\r\n");
+    private static ClassicHttpRequest request(Hop hop) {
+        ClassicHttpRequest request =
+                new BasicClassicHttpRequest(hop.method(), null, null, hop.url().requestTarget());
         // The Host header omits the zone id (%eth0) of an IPv6 address.
-        List<Map.Entry<String, String>> defaults = List.of(
-                Map.entry("Host", url.authority().replaceFirst("%.*]", "]")),
-                Map.entry("User-Agent", "omnirelay-check"),
-                Map.entry("Accept", "*/*"),
-                Map.entry("Connection", "close"));
-        Stream.concat(
-                        defaults.stream()
-                                .filter(header -> hop.headers().stream()
-                                        .map(Map.Entry::getKey)
-                                        .noneMatch(header.getKey()::equalsIgnoreCase)),
-                        hop.headers().stream()
-                                .filter(header -> !header.getValue().isEmpty()))
-                .forEach(header -> request.append(header.getKey() + ": " + header.getValue() + "\r\n"));
-        if (!body.isEmpty() || !method.matches("GET|HEAD")) {
-            request.append("Content-Length: " + body.getBytes(StandardCharsets.UTF_8).length + "\r\n");
+        request.addHeader("Host", hop.url().authority().replaceFirst("%.*]", "]"));
+        request.addHeader("User-Agent", "omnirelay-check");
+        request.addHeader("Accept", "*/*");
+        request.addHeader("Connection", "close");
+        hop.headers().forEach(header -> request.removeHeaders(header.getKey()));
+        hop.headers().stream()
+                .filter(header -> !header.getValue().isEmpty())
+                .forEach(header -> request.addHeader(header.getKey(), header.getValue()));
+        if (!hop.body().isEmpty() || !hop.method().matches("GET|HEAD")) {
+            byte[] body = hop.body().getBytes(StandardCharsets.UTF_8);
+            request.setHeader("Content-Length", body.length);
+            request.setEntity(new ByteArrayEntity(body, null));
         }
-        return request.append("\r\n").append(body).toString().getBytes(StandardCharsets.UTF_8);
+        return request;
     }
 
     @Override
@@ -98,8 +95,7 @@ final class HttpCheck implements Probe {
         try (Socket plainSocket =
                         new CheckTarget(url.host(), url.port() < 0 ? defaultPort : url.port(), timeout).connect();
                 Socket socket = secure ? trust.startTls(plainSocket, url.host()) : plainSocket) {
-            socket.getOutputStream().write(encode(hop));
-            return CheckResponse.read(socket, deadlineNanos);
+            return CheckResponse.fetch(request(hop), socket, deadlineNanos);
         }
     }
 
