@@ -12,11 +12,7 @@ import java.lang.classfile.ClassFileVersion;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
-import java.lang.classfile.CodeBuilder;
-import java.lang.classfile.CodeElement;
-import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.MethodTypeDesc;
+import java.lang.classfile.CodeTransform;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -42,9 +38,7 @@ import org.jspecify.annotations.Nullable;
  * library looks up a service or an optional class, and with a hundred jars that is a third of a short command's time.
  *
  * <p>The jar is built for one JDK. It registers {@link NoSystemLogs}, which spares the JDK its search for a logger. It
- * also upgrades old class files, because the AOT cache excludes classes without stack maps, such as picocli's. In those
- * classes, calls of {@code Method.getParameterAnnotations} are redirected to {@link ParameterAnnotations}, which caches
- * the result.
+ * also upgrades old class files, because the AOT cache excludes classes without stack maps, such as picocli's.
  */
 public final class CommandLineJar {
     private static final int JAVA_6 = 50;
@@ -167,7 +161,7 @@ public final class CommandLineJar {
         }
         ClassModel originalClass = classFileProcessor.parse(content);
         // Rewriting a method makes the class-file API generate its stack maps.
-        ClassTransform methods = ClassTransform.transformingMethodBodies(CommandLineJar::redirectAnnotationCall);
+        ClassTransform methods = ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL);
         return classFileProcessor.transformClass(originalClass, methods.andThen((type, element) -> {
             if (element instanceof ClassFileVersion) {
                 type.withVersion(JAVA_17, 0);
@@ -175,20 +169,6 @@ public final class CommandLineJar {
                 type.with(element);
             }
         }));
-    }
-
-    private static void redirectAnnotationCall(CodeBuilder code, CodeElement element) {
-        if (element instanceof InvokeInstruction call
-                && call.owner().name().equalsString("java/lang/reflect/Method")
-                && call.name().equalsString("getParameterAnnotations")) {
-            code.invokestatic(
-                    ClassDesc.of(ParameterAnnotations.class.getName()),
-                    "of",
-                    MethodTypeDesc.of(
-                            call.typeSymbol().returnType(), call.owner().asSymbol()));
-        } else {
-            code.with(element);
-        }
     }
 
     /**

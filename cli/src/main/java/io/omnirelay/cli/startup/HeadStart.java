@@ -28,14 +28,11 @@ public final class HeadStart {
      * @param setup setup that always runs before anything else, on whichever thread is used
      */
     public static HeadStart start(List<String> arguments, Runnable setup) {
-        if (arguments.size() < 2 || !List.of("mesh", "quorum").contains(arguments.get(0))) {
+        boolean callsRegistry =
+                arguments.size() >= 2 && List.of("mesh", "quorum").contains(arguments.get(0));
+        // One CPU cannot preload in parallel.
+        if (!callsRegistry || Runtime.getRuntime().availableProcessors() < 2) {
             setup.run();
-            return none();
-        }
-        // One CPU cannot preload in parallel. QuickSignatures, a security provider, still speeds up the TLS handshake.
-        if (Runtime.getRuntime().availableProcessors() < 2) {
-            setup.run();
-            QuickSignatures.install();
             return none();
         }
         CompletableFuture<Void> preloading = new CompletableFuture<>();
@@ -43,7 +40,6 @@ public final class HeadStart {
                 () -> {
                     try {
                         setup.run();
-                        QuickSignatures.install();
                         boolean unused = FirstConnection.prepare();
                     } finally {
                         preloading.complete(null);

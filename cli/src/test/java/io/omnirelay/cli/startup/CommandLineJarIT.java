@@ -45,12 +45,13 @@ class CommandLineJarIT {
         }
     }
 
-    /** A new picocli that reads annotations elsewhere would lose the time that this saves. */
+    /** The AOT cache excludes older classes. */
     @Test
-    void jar_hasPicocliReadAnnotationsOnce() throws Exception {
-        try (JarFile jar = new JarFile(target.toFile())) {
-            assertThat(classesIn(jar, jar.getJarEntry("picocli/CommandLine$Model$MethodParam.class")))
-                    .contains("io/omnirelay/cli/startup/ParameterAnnotations");
+    void jar_hasPicocliInTheFormatOfJava6OrLater() throws Exception {
+        try (JarFile jar = new JarFile(target.toFile());
+                InputStream content = jar.getInputStream(jar.getJarEntry("picocli/CommandLine.class"))) {
+            assertThat(ClassFile.of().parse(content.readAllBytes()).majorVersion())
+                    .isGreaterThanOrEqualTo(ClassFile.JAVA_6_VERSION);
         }
     }
 
