@@ -7,7 +7,7 @@ import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.Mapping;
-import io.omnirelay.transport.internal.formats.TextLimits;
+import io.omnirelay.transport.internal.formats.YamlErrors;
 import io.omnirelay.transport.internal.formats.YamlReader;
 import io.omnirelay.transport.internal.formats.YamlWriter;
 import java.io.IOException;
@@ -78,17 +78,19 @@ public record ClientContext(
      */
     public static ClientContext load(Path path) {
         Path file = Files.isDirectory(path) ? path.resolve("client.yaml") : path;
-        Object tree;
+        String text;
         try {
-            boolean resolveNulls = true;
-            tree = YamlReader.readValues(TextFiles.read(file), resolveNulls);
+            text = TextFiles.read(file);
         } catch (IOException e) {
             throw ClientErrors.invalidContext(file, "cannot be read: " + FileErrors.reason(e));
-        } catch (YAMLException | TextLimits.ExceededException e) {
-            throw ClientErrors.invalidContext(file, String.valueOf(e.getMessage()));
         }
         try {
-            return parse(tree, file.toAbsolutePath().normalize());
+            boolean resolveNulls = true;
+            return parse(
+                    YamlReader.readValues(text, resolveNulls),
+                    file.toAbsolutePath().normalize());
+        } catch (YAMLException e) {
+            throw ClientErrors.invalidContext(file, YamlErrors.describe(text, e));
         } catch (IllegalArgumentException e) {
             throw ClientErrors.invalidContext(file, String.valueOf(e.getMessage()));
         }

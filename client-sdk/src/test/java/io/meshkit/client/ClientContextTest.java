@@ -109,7 +109,9 @@ class ClientContextTest {
     @Test
     void load_malformed_namesTheLine() throws Exception {
         Path file = directory.resolve("client.yaml");
-        Files.writeString(file, "apiVersion: meshkit.io/v1\nkind: [\n");
-        assertThatThrownBy(() -> ClientContext.load(file)).hasMessageContaining("line 3");
+        Files.writeString(file, "apiVersion: meshkit.io/v1\nkind: [hunter22\n");
+        assertThatThrownBy(() -> ClientContext.load(file))
+                .hasMessageContaining("line 3")
+                .hasMessageNotContaining("hunter22");
     }
 }

@@ -155,35 +155,51 @@ class ConfigValuesTest {
                 "YAML | a: 1;b: [;c: : | line 3",
                 "YAML | a: 1;a: 2 | line 2, column 1: the key a is given twice",
                 "YAML | a: &a [*a] | aliases",
-                "YAML | a:;  b: @project.version@ | line 2, column 6: a Maven placeholder",
-                "YAML | a:;  b:\u00a01;  c: 2 | no-break space",
-                "YAML | a: @b | line 1, column 4: a value cannot begin with @",
-                "YAML | a: *;b: 1 | a value cannot begin with *",
-                "YAML | a:;\tb: 1 | line 2, column 1: YAML does not allow a tab",
+                "YAML | a:;  <<: 1 | line 2, column 3: the merge key << must refer to mappings",
+                "YAML | a:;  b: @project.version@ | line 2, column 6: found character '@' that cannot start any token",
+                "YAML | a:;  b:\u00a01;  c: 2 | line 3, column 4: mapping values are not allowed here",
+                "YAML | a: *;b: 1 | (while scanning an alias from line 1)",
+                "YAML | a:;\tb: 1 | line 2, column 1: found character '\\t(TAB)'",
                 "YAML | a: 😀;# \u0092 | line 2, column 3: the control character U+0092",
-                "YAML | {{- if .Values.a }};a: 1 | line 1, column 3: this is a template",
-                "YAML | a: 1;{{ if .Values.a }};b: 1 | this is a template",
-                "YAML | a: {{ .Values.a }}-b | this is a template",
-                "YAML | a: \"{{ include \"b\" . }}\" | this is a template",
-                "YAML | a: \"{{ b }}\": c | a key is not allowed here",
-                "YAML | a: [${b}] | a placeholder in brackets",
+                "YAML | {{- if .Values.a }};a: 1 | line 1, column 3: ",
+                "YAML | a: 1;{{ if .Values.a }};b: 1 | (while scanning a simple key from line 2)",
+                "YAML | a: {{ .Values.a }}-b | line 1, column 19: ",
+                "YAML | a: \"{{ include \"b\" . }}\" | line 1, column 17: ",
+                "YAML | a: \"{{ b }}\": c | line 1, column 13: mapping values are not allowed here",
+                "YAML | a: [${b}] | line 1, column 6: ",
                 "YAML | a: \"C:\\dir\" | use single quotes",
-                "YAML | a: \"b;c: 1;d: 2 | quoted scalar that begins in line 1",
-                "JSON | {;\"a\": 1,;} | line 2, column 7: JSON does not allow a trailing comma",
+                "YAML | a: \"b;c: 1;d: 2 | (while scanning a quoted scalar from line 1)",
+                "JSON | {;\"a\": 1,;} | line 3, column 2: Expected name",
                 "JSON | [1, 2,] | trailing comma",
-                "JSON | {\"a\": \"http://b,]\",;  // c;\"d\": 1} | line 2, column 3: JSON does not allow comments",
+                "JSON | {\"a\": \"http://b,]\",;  // c;\"d\": 1} | line 2, column 4: unexpected text",
                 "JSON | {\"a\": 1 /* b */} | comments",
-                "JSON | {\"a\": 1;\"b\": 2} // c | line 2, column 1: a comma or a closing bracket is missing",
-                "JSON | {\"a\": {{ .b }}} | this is a template",
-                "JSON | {\"a\": @b@} | Maven placeholder",
-                "JSON | {\"a\":\u00a01} | special space",
-                "JSON | {“a”: 1} | straight double quotes",
-                "JSON | {} {} | line 1, column 4: there is text outside",
-                "JSON | {a: 1} | line 1, column 2: a key or a string has no quotes",
+                "JSON | {\"a\": 1;\"b\": 2} // c | line 2, column 2: Unterminated object",
+                "JSON | {\"a\": {{ .b }}} | line 1, column 9: ",
+                "JSON | {\"a\": @b@} | line 1, column 7: ",
+                "JSON | {\"a\":\u00a01} | line 1, column 6: ",
+                "JSON | {“a”: 1} | line 1, column 3: ",
+                "JSON | {} {} | line 1, column 5: unexpected text",
+                "JSON | {a: 1} | unquoted strings",
                 "PROPERTIES | a=1;path=C:\\users | line 2"
             })
     void of_malformedText_isRefusedWithItsLine(String format, String lines, String message) {
         assertThatThrownBy(() -> values(format, lines.replace(';', '\n'))).hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "YAML | password: hunter22: x",
+                "YAML | password: *hunter22",
+                "YAML | password: \"\\Uhunter22\"",
+                "YAML | password: \"hunter22",
+                "JSON | {\"password\": hunter22}"
+            })
+    void of_malformedText_isNotQuotedInTheError(String format, String text) {
+        assertThatThrownBy(() -> values(format, text))
+                .hasMessageContaining("line 1, column")
+                .hasMessageNotContaining("hunter");
     }
 
     @Test
@@ -312,7 +328,8 @@ class ConfigValuesTest {
                 .hasValue("1");
         assertThatThrownBy(() -> values("YAML", "a: &a [1]\nb: {<<: *a}"))
                 .hasMessageContaining("must refer to mappings");
-        assertThatThrownBy(() -> values("YAML", "a: &a 1\n---\nb: *a")).hasMessageContaining("undefined alias a");
+        assertThatThrownBy(() -> values("YAML", "a: &a 1\n---\nb: *a"))
+                .hasMessageContaining("line 3, column 4: found an undefined alias");
     }
 
     record Tree(Map<String, Tree> below, Tree next, int size) {}

@@ -9,7 +9,6 @@ import com.google.protobuf.Value;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
-import io.omnirelay.cli.input.SyntaxErrors;
 import io.omnirelay.cli.input.YamlText;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.transport.internal.formats.JsonTrees;
@@ -20,6 +19,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -90,10 +90,18 @@ public final class KeyValueExport {
                 | IllegalStateException
                 | IllegalArgumentException
                 | UnsupportedOperationException e) {
-
-            throw ImportFileErrors.malformedExport(file, source, SyntaxErrors.describeJson(text), e);
+            throw ImportFileErrors.malformedExport(file, source, syntaxError(text), e);
         }
         return this;
+    }
+
+    private static Optional<String> syntaxError(String text) {
+        try {
+            JsonTrees.check(text);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
     }
 
     private void addConsulEntry(JsonObject entry) {

@@ -78,7 +78,8 @@ class FileRefusalsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     {"a": 1 // one;}        | malformed: line 1, column 9: JSON does not allow comments
-                    a: 1;b: @version@       | malformed: line 2, column 4: a Maven placeholder
+                    a: 1;b: @version@       | malformed: line 2, column 4: found character '@' that cannot start any token
+                    a:;  <<: 1;  b: 2;c: 3  | malformed: line 2, column 7: the merge key << must refer to mappings
                     a: 1;# \u0092           | malformed: line 2, column 3: the control character
                     """)
     void malformedText_isRefusedWithItsCause(String lines, String message) {

@@ -56,8 +56,10 @@ class InputLimitsTest {
 
     static Stream<Arguments> documents() {
         return Stream.of(
-                Arguments.of(chain(200), "levels deep"),
+                Arguments.of(chain(200), "more than 64 levels"),
                 Arguments.of("a: &a " + "x".repeat(10_000) + "\nb: [" + "*a,".repeat(2_000) + "]", "characters"),
+                Arguments.of("a: &a {<<: *a}", "contains itself"),
+                Arguments.of("a: &a [" + "x,".repeat(900) + "]\nb: [" + "*a,".repeat(900) + "]", "250000 values"),
                 Arguments.of("%TAG !e! " + "x".repeat(2_000) + "\n--- {a: !e!b c}", "a line has more than"),
                 Arguments.of("a: 0." + "1".repeat(10_000) + "0", "too many digits"),
                 Arguments.of("{\"a\": 1e99999999999}", "is ambiguous"));
@@ -73,12 +75,27 @@ class InputLimitsTest {
 
     @Test
     void import_limitsTheAliasesOfAllItemsTogether() {
-        String first = "peers:\n- {id: a, x: &a [" + "x,".repeat(900) + "], y: &b [" + "*a,".repeat(900) + "]}\n";
+        String first = "peers:\n- {id: a, x: &a [" + "x,".repeat(900) + "], y: &b [" + "*a,".repeat(200) + "]}\n";
 
         assertThatThrownBy(() -> records(first + "- {id: b, x: *b}\n".repeat(100)))
                 .hasMessageContaining("too many values for a file of this size");
         assertThatThrownBy(() -> records(chain(10_000) + "config:\n- {name: a, document: {a: *a10000}}"))
-                .hasMessageContaining("levels of aliases");
+                .hasMessageContaining("more than 64 levels");
+    }
+
+    @Test
+    void import_longFileWhoseItemsShareDefaults_isNotLimitedLikeOneDocument() {
+        String first = "config:\n- {name: a, document: &defaults {list: [" + "x,".repeat(100) + "], b: 1}}\n";
+        StringBuilder text = new StringBuilder(first);
+        for (int i = 0; i < 3_000; i++) {
+            text.append("- {name: a%d, document: {<<: *defaults, b: 2}}\n".formatted(i));
+        }
+
+        List<Message> records = records(text.toString());
+
+        assertThat(records).hasSize(3_001);
+        Struct last = ((ConfigDocument) records.getLast()).getDocument();
+        assertThat(last.getFieldsMap()).containsOnlyKeys("list", "b").containsEntry("b", Values.of(2));
     }
 
     @Test

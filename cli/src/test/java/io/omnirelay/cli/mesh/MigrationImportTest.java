@@ -122,7 +122,7 @@ class MigrationImportTest extends CommandFixture {
                 .contains("would both be named a.b", "logo has a value that is not UTF-8");
         assertThat(config("import", "--from", "consul-kv", file("cut.json", "[\n{\"key\": \"a\""))
                         .err())
-                .contains("line 2", "ends too early");
+                .contains("line 2", "End of input");
         assertThat(config("import", "--from", "etcd", export).err()).contains("etcdctl get --prefix");
         assertThat(config(
                                 "import",

@@ -1,12 +1,12 @@
 package io.meshkit.server.config;
 
 import io.omnirelay.transport.internal.formats.TextLimits.ExceededException;
+import io.omnirelay.transport.internal.formats.YamlErrors;
 import io.omnirelay.transport.internal.formats.YamlReader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -54,12 +54,8 @@ public final class YamlSource {
         } catch (ExceededException e) {
             problems.add(ConfigErrors.yamlLimitExceeded(name, e));
             return null;
-        } catch (MarkedYAMLException e) {
-            String problem = e.getProblem().contains("(TAB)") ? "a tab is used to indent; use spaces" : e.getProblem();
-            problems.add(name + ":" + (e.getProblemMark().getLine() + 1) + ": not YAML: " + problem);
-            return null;
         } catch (YAMLException e) {
-            problems.add(name + ": not YAML: " + e.getMessage());
+            problems.add(name + ": not YAML: " + YamlErrors.describe(document, e));
             return null;
         }
     }

@@ -29,6 +29,7 @@ import io.meshkit.v1.WriteCanaryRequest;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.TextLimits.ExceededException;
+import io.omnirelay.transport.internal.formats.YamlErrors;
 import io.omnirelay.transport.internal.formats.YamlReader;
 import io.omnirelay.transport.json.ProtoJson;
 import java.io.IOException;
@@ -82,7 +83,7 @@ public record NodeProbes(
             return kinds(node)
                     .create(Stream.concat(builtInSpecs.values().stream(), fileSpecs.stream())
                             .toList());
-        } catch (IOException | YAMLException | RegistryException | IllegalArgumentException e) {
+        } catch (IOException | RegistryException | IllegalArgumentException e) {
             throw NodeProbeErrors.invalidFile(config, e);
         }
     }
@@ -99,11 +100,14 @@ public record NodeProbes(
     }
 
     private static List<ProbeSpec> read(Path file) throws IOException {
+        String text = TextFiles.read(file);
         Object tree;
         try {
             // Read all scalars as strings, which protobuf's JSON parser also accepts for numbers.
             boolean resolveNulls = false;
-            tree = YamlReader.readValues(TextFiles.read(file), resolveNulls);
+            tree = YamlReader.readValues(text, resolveNulls);
+        } catch (YAMLException e) {
+            throw new IllegalArgumentException(YamlErrors.describe(text, e), e);
         } catch (ExceededException e) {
             throw new IllegalArgumentException("the file exceeds a limit of the YAML parser: " + e.getMessage(), e);
         }

@@ -101,6 +101,9 @@ class HandWrittenSettingsTest {
                 .isInstanceOfSatisfying(
                         ConfigException.class,
                         e -> assertThat(e.problems())
-                                .containsExactly("registry.yaml:2: not YAML: a tab is used to indent; use spaces"));
+                                .singleElement()
+                                .asString()
+                                .startsWith("registry.yaml: not YAML: line 2, column 1: ")
+                                .contains("(TAB)"));
     }
 }

@@ -239,7 +239,7 @@ class ServerConfigTest {
     @Test
     void load_brokenYaml_isRefused() throws Exception {
         assertThat(failure("cluster: {id: [", Map.of(), List.of()).problems())
-                .anyMatch(problem -> problem.startsWith("registry.yaml:1: not YAML"));
+                .anyMatch(problem -> problem.startsWith("registry.yaml: not YAML: line 1, column "));
     }
 
     @Test

@@ -2,8 +2,11 @@ package io.omnirelay.cli.input;
 
 import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.internal.formats.JsonNodeParser;
+import io.omnirelay.transport.internal.formats.JsonTrees;
 import io.omnirelay.transport.internal.formats.LineLimitingReader;
 import io.omnirelay.transport.internal.formats.TextLimits;
+import io.omnirelay.transport.internal.formats.TextLimits.ExceededException;
+import io.omnirelay.transport.internal.formats.YamlErrors;
 import io.omnirelay.transport.internal.formats.YamlReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +18,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
@@ -27,7 +29,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 public final class YamlText {
     private static final int BYTES_MAX = 256 << 20;
 
-    static final int DEPTH_MAX = TextLimits.YAML_DEPTH_MAX;
+    private static final int DEPTH_MAX = TextLimits.YAML_DEPTH_MAX;
 
     /** The number of leading characters searched for the bracket that starts a JSON text. */
     private static final int LOOKAHEAD_CHARS_MAX = 4096;
@@ -73,16 +75,15 @@ public final class YamlText {
         if (json.isPresent()) {
             return json.get();
         }
-        SyntaxErrors.rejectJsonComments(file, text);
+        rejectJsonComments(file, text);
         LineLimitingReader input = new LineLimitingReader(new StringReader(text));
         try {
             // No lists are streamed here, so the whole document ends up in the tree.
-            Node tree = requireNonEmpty(file, YamlReader.stream(input, Set.of(), (list, item) -> {}));
-            // Resolve the YAML aliases, within the limit on their expansion.
-            new Anchors(file, input).resolve(tree);
-            return tree;
+            return requireNonEmpty(file, YamlReader.stream(input, Set.of(), (list, item) -> {}));
+        } catch (ExceededException e) {
+            throw InputErrors.invalidContent(file, String.valueOf(e.getMessage()));
         } catch (YAMLException e) {
-            throw malformed(file, text, e);
+            throw InputErrors.malformed(file, YamlErrors.describe(text, e));
         }
     }
 
@@ -104,28 +105,24 @@ public final class YamlText {
                 }
             }
             String smallFileText = file.textIfSmall();
-            SyntaxErrors.rejectJsonComments(file.name(), smallFileText);
+            rejectJsonComments(file.name(), smallFileText);
             try (LineLimitingReader text = new LineLimitingReader(file.reader())) {
-                Anchors anchors = new Anchors(file.name(), text);
                 AtomicBoolean hasContent = new AtomicBoolean();
-                BiConsumer<String, Node> resolvingSink = (list, item) -> {
-                    anchors.resolve(item);
-                    sink.accept(list, item);
-                };
-                YamlReader.streamDocuments(text, lists, resolvingSink, tree -> {
+                YamlReader.streamDocuments(text, lists, sink, tree -> {
                     if (!isBlank(tree)) {
                         hasContent.set(true);
-                        anchors.resolve(tree);
                         documents.accept(tree);
                     }
                 });
                 if (!hasContent.get()) {
                     throw InputErrors.empty(file.name());
                 }
+            } catch (ExceededException e) {
+                throw InputErrors.invalidContent(file.name(), String.valueOf(e.getMessage()));
             } catch (YAMLException e) {
                 throw e.getCause() instanceof IOException ioError
                         ? file.readError(ioError)
-                        : malformed(file.name(), smallFileText, e);
+                        : InputErrors.malformed(file.name(), YamlErrors.describe(smallFileText, e));
             }
         } catch (IOException e) {
             throw file.readError(e);
@@ -166,23 +163,9 @@ public final class YamlText {
         return tree;
     }
 
-    /**
-     * Returns the error for malformed YAML.
-     *
-     * @param text the file's content, or empty if it is too large to read again
-     */
-    private static RegistryException malformed(String file, String text, YAMLException error) {
-        Optional<String> diagnosis = SyntaxErrors.describeYaml(text);
-        if (diagnosis.isEmpty() && error instanceof MarkedYAMLException markedError) {
-            Faults faults = new Faults(file);
-            faults.add(markedError.getProblemMark(), "", "malformed: " + problem(markedError));
-            return faults.asException();
-        }
-        return InputErrors.malformed(file, diagnosis.orElse(String.valueOf(error.getMessage())));
-    }
-
-    private static String problem(MarkedYAMLException e) {
-        String context = e.getContext();
-        return (context == null ? "" : context + ", ") + e.getProblem();
+    private static void rejectJsonComments(String file, String text) {
+        JsonTrees.describeComment(text).ifPresent(error -> {
+            throw InputErrors.malformed(file, error);
+        });
     }
 }

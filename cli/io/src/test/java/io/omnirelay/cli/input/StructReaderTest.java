@@ -100,7 +100,7 @@ class StructReaderTest {
         assertThat(read("d: &d {t: 500, r: 1}\nc: {<<: *d, r: 5}\nm: {<<: [{t: 1}, *d]}\n\"<<\": x"))
                 .isEqualTo(
                         "{\"<<\":\"x\",\"c\":{\"r\":5,\"t\":500},\"d\":{\"r\":1,\"t\":500},\"m\":{\"r\":1,\"t\":1}}");
-        assertThatThrownBy(() -> read("a: {<<: 7}")).hasMessageContaining("must be a mapping");
+        assertThatThrownBy(() -> read("a: {<<: 7}")).hasMessageContaining("must refer to mappings");
     }
 
     @Test
@@ -112,6 +112,6 @@ class StructReaderTest {
                     .append("x]\n");
         }
         assertThatThrownBy(() -> read(text.toString())).hasMessageContaining("aliases");
-        assertThatThrownBy(() -> read("a: &a [*a]")).hasMessageContaining("refers to itself");
+        assertThatThrownBy(() -> read("a: &a [*a]")).hasMessageContaining("contains itself");
     }
 }

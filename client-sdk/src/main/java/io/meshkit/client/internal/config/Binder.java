@@ -14,7 +14,6 @@ import com.google.gson.stream.JsonWriter;
 import io.omnirelay.internal.config.KeyPaths;
 import io.omnirelay.internal.config.YamlTags;
 import io.omnirelay.transport.internal.formats.TextLimits;
-import io.omnirelay.transport.internal.formats.YamlErrors;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.math.BigDecimal;
@@ -120,7 +119,8 @@ public final class Binder implements TypeAdapterFactory {
     private static JsonElement withoutTag(JsonElement value) {
         String tag = YamlTags.tag(value);
         if (YamlTags.TEMPLATE.equals(tag)) {
-            throw new IllegalArgumentException(YamlErrors.TEMPLATE_MESSAGE);
+            throw new IllegalArgumentException("this is a template (Helm, Go or Jinja);"
+                    + " render it first, or put a value with a template expression in quotes");
         }
         if (tag != null && !YamlTags.untagged(value).isJsonObject()) {
             throw new IllegalArgumentException(

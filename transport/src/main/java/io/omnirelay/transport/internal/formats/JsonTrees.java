@@ -6,15 +6,26 @@ import com.google.gson.JsonParser;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.omnirelay.transport.internal.formats.TextLimits.ExceededException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Parses JSON into Gson trees, either strictly with helpful error messages, or leniently. For a file whose errors need
+ * Parses JSON into Gson trees, either strictly or leniently. For a file whose errors need
  * the position of each value, see {@link JsonNodeParser}.
  */
 public final class JsonTrees {
+    /** Gson's message: the problem, the line and the column. The path and the link that follow are left out. */
+    private static final Pattern GSON_ERROR = Pattern.compile("(.*?) at line (\\d+) column (\\d+)");
+
+    /** Matches strings too, so that slashes inside them are skipped. */
+    private static final Pattern STRING_OR_COMMENT =
+            Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?|(?<comment>//|/\\*)");
+
     private JsonTrees() {}
 
     /** Parses strictly. Throws JsonParseException, with the line and the cause, if the text fails {@link #check}. */
@@ -54,7 +65,42 @@ public final class JsonTrees {
                 throw new IllegalArgumentException("unexpected content after the JSON value");
             }
         } catch (IOException | IllegalStateException | NumberFormatException e) {
-            throw new IllegalArgumentException(JsonErrors.describe(text, String.valueOf(e.getMessage())), e);
+            throw new IllegalArgumentException(describe(String.valueOf(e.getMessage())), e);
+        }
+    }
+
+    private static String describe(String message) {
+        Matcher error = GSON_ERROR.matcher(message);
+        if (!error.lookingAt()) {
+            return message;
+        }
+        // For most mistakes, Gson only advises the programmer to parse leniently.
+        String problem = error.group(1).startsWith("Use JsonReader")
+                ? "unexpected text; JSON is one value, without comments, trailing commas, single quotes or unquoted strings"
+                : error.group(1);
+        return "line " + error.group(2) + ", column " + error.group(3) + ": " + problem;
+    }
+
+    /** Returns the error for a text that is JSON up to a comment, which YAML would read as part of a key or value. */
+    public static Optional<String> describeComment(String text) {
+        Matcher token = STRING_OR_COMMENT.matcher(text);
+        while (token.find()) {
+            if (token.group("comment") != null) {
+                return isJsonPrefix(text.substring(0, token.start()))
+                        ? Optional.of(TextLimits.positionPrefix(text, token.start())
+                                + "JSON does not allow comments; remove them")
+                        : Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isJsonPrefix(String text) {
+        try {
+            check(text);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return e.getCause() instanceof EOFException;
         }
     }
 

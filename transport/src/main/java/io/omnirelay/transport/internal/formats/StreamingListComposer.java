@@ -1,6 +1,5 @@
 package io.omnirelay.transport.internal.formats;
 
-import java.io.Reader;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -8,6 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.SequenceStartEvent;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -16,8 +16,6 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.parser.ParserImpl;
-import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
@@ -25,6 +23,8 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * that a file of any length needs only the memory of one item. Those lists are empty in the resulting tree.
  */
 final class StreamingListComposer extends Composer {
+    private final LineLimitingReader text;
+    private final YamlCheck limits;
     private final Set<String> streamedLists;
     private final BiConsumer<String, Node> sink;
     private @Nullable MappingNode root;
@@ -32,12 +32,19 @@ final class StreamingListComposer extends Composer {
     /**
      * Creates a composer.
      *
+     * @param limits the parser of {@code text}
      * @param streamedLists the names of the top-level lists to stream
      * @param sink receives the list's name and each item
      */
     StreamingListComposer(
-            Reader text, LoaderOptions options, Set<String> streamedLists, BiConsumer<String, Node> sink) {
-        super(new ParserImpl(new StreamReader(text), options), new Resolver(), options);
+            LineLimitingReader text,
+            YamlCheck limits,
+            LoaderOptions options,
+            Set<String> streamedLists,
+            BiConsumer<String, Node> sink) {
+        super(limits, new Resolver(), options);
+        this.text = text;
+        this.limits = limits;
         this.streamedLists = streamedLists;
         this.sink = sink;
     }
@@ -46,8 +53,22 @@ final class StreamingListComposer extends Composer {
     void forEachDocument(Consumer<Node> documents) {
         while (checkNode()) {
             root = null;
-            documents.accept(getNode());
+            documents.accept(endItem(getNode()));
         }
+    }
+
+    private Node endItem(Node item) {
+        limits.endItem(item.getStartMark(), text.count());
+        return item;
+    }
+
+    /** SnakeYAML's own error has the position of whatever follows the mapping. */
+    @Override
+    protected MappingNode asMappingNode(Node mergedValue) {
+        if (mergedValue instanceof MappingNode mapping) {
+            return mapping;
+        }
+        throw new YAMLException(YamlErrors.positionPrefix(mergedValue.getStartMark()) + YamlCheck.MERGE_PROBLEM);
     }
 
     @Override
@@ -79,7 +100,7 @@ final class StreamingListComposer extends Composer {
     private Node streamItems(String list, MappingNode parent) {
         SequenceStartEvent start = (SequenceStartEvent) parser.getEvent();
         while (!parser.checkEvent(Event.ID.SequenceEnd)) {
-            sink.accept(list, composeValueNode(parent));
+            sink.accept(list, endItem(composeValueNode(parent)));
         }
         Event end = parser.getEvent();
         return new SequenceNode(Tag.SEQ, true, List.of(), start.getStartMark(), end.getEndMark(), start.getFlowStyle());

@@ -27,6 +27,16 @@ public final class TextLimits {
 
     private TextLimits() {}
 
+    /** Returns the most values that aliases may add to all items of a streamed file of this length. */
+    static long fileValuesMax(long fileChars) {
+        return 2_000_000 + 10 * fileChars;
+    }
+
+    /** Returns the most characters that may be added to all items of a streamed file of this length. */
+    static long fileCharsMax(long fileChars) {
+        return (16 << 20) + 1_000 * fileChars;
+    }
+
     /** Thrown if a text exceeds a limit, although it is well-formed as far as it was read. */
     public static final class ExceededException extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;

@@ -1,7 +1,10 @@
 package io.omnirelay.transport.internal.formats;
 
 import io.omnirelay.transport.internal.formats.TextLimits.ExceededException;
+import java.io.Reader;
 import java.io.StringReader;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -11,6 +14,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionEndEvent;
 import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.NodeEvent;
@@ -21,26 +25,36 @@ import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 /**
- * Validates the syntax of a YAML config document and checks it against the {@link TextLimits}, using only the parser's
- * event stream.
+ * A YAML parser that enforces the {@link TextLimits} on the events that it returns. SnakeYAML only counts aliases,
+ * which does not bound the size of what they refer to.
  *
  * <p>To reject "billion laughs" documents, it computes how large each YAML node would be with its aliases expanded,
  * without expanding them. It retains only the anchors and the keys of open mappings, so a server can check many large
  * documents at once. Not thread-safe.
  */
-public final class YamlCheck {
+public final class YamlCheck implements Parser {
     /**
      * The estimated extra characters per value: its punctuation in JSON, or its list index in a path such as
      * {@code a[0]}.
      */
     private static final int SYNTAX_CHARS = 4;
 
+    static final String MERGE_PROBLEM = "the merge key << must refer to mappings, as in <<: *defaults";
+
     private final Parser parser;
     private final Map<String, NodeSize> anchors = new HashMap<>();
+    /** The collections that have begun and not ended, innermost first. */
+    private final Deque<OpenCollection> open = new ArrayDeque<>();
     /** The number of values that expanding the aliases would add to the document. */
     private long addedValues;
     /** The number of characters that expanding aliases, tags and collection keys would add. */
     private long addedChars;
+    /** What was added to the items before the current one; see {@link #endItem}. */
+    private long earlierValues;
+
+    private long earlierChars;
+    /** The total length of the flattened keys of all documents so far. */
+    private long pathChars;
 
     /**
      * The first error that does not stop the check, such as a duplicate key. It is thrown only at the end, because some
@@ -73,56 +87,116 @@ public final class YamlCheck {
         }
     }
 
-    private YamlCheck(String text) {
-        parser = new ParserImpl(new StreamReader(new StringReader(text)), new LoaderOptions());
+    private static final class OpenCollection {
+        final NodeSize size;
+        final Set<String> names = new HashSet<>();
+        /** The key whose value comes next, or null if a key or a list item comes next. */
+        @Nullable
+        NodeSize key;
+
+        /** Where the latest key or list item begins. */
+        Mark position;
+
+        long keyChars;
+
+        OpenCollection(NodeSize size, Mark position) {
+            this.size = size;
+            this.position = position;
+        }
+    }
+
+    YamlCheck(Reader text, LoaderOptions options) {
+        parser = new ParserImpl(new StreamReader(text), options);
     }
 
     /**
-     * Checks the text.
+     * Checks the syntax and the limits of a config document or a settings file.
      *
      * @throws ExceededException if it exceeds a limit
      * @throws IllegalArgumentException if it is malformed
      */
     public static void check(String text) {
         try {
-            new YamlCheck(text).checkDocuments();
+            new YamlCheck(new StringReader(text), new LoaderOptions()).checkDocuments();
         } catch (YAMLException e) {
             throw new IllegalArgumentException(YamlErrors.describe(text, e), e);
         }
     }
 
-    /** Checks each document. The bare {@code getEvent} calls skip the stream's start and each document's end. */
     private void checkDocuments() {
-        parser.getEvent();
-        long pathChars = 0;
-        for (int count = 1; !parser.checkEvent(Event.ID.StreamEnd); count++) {
-            Mark start = parser.getEvent().getStartMark();
+        // Skip the start of the stream.
+        getEvent();
+        for (int count = 1; !checkEvent(Event.ID.StreamEnd); count++) {
+            Mark start = getEvent().getStartMark();
             if (count > TextLimits.DOCUMENTS_MAX) {
                 throw limitExceeded(start, "the text has more than " + TextLimits.DOCUMENTS_MAX + " documents");
             }
-            anchors.clear();
-            pathChars += checkNode(0).pathChars;
+            do {
+                getEvent();
+            } while (!open.isEmpty());
             if (pathChars > TextLimits.PATH_CHARS_MAX) {
                 throw limitExceeded(
                         start,
                         "the key paths of all values add up to more than " + TextLimits.PATH_CHARS_MAX + " characters");
             }
-            parser.getEvent();
+            // Skip the end of the document.
+            getEvent();
         }
         if (firstError != null) {
             throw new IllegalArgumentException(firstError);
         }
     }
 
-    private NodeSize checkNode(int depth) {
-        NodeEvent event = (NodeEvent) parser.getEvent();
-        if (depth > TextLimits.YAML_DEPTH_MAX) {
+    /**
+     * Ends an item of a streamed file. The limits apply to each item, and all items together may expand only in
+     * proportion to the file's length.
+     */
+    void endItem(Mark position, long charsRead) {
+        earlierValues += addedValues;
+        earlierChars += addedChars;
+        addedValues = 0;
+        addedChars = 0;
+        if (earlierValues > TextLimits.fileValuesMax(charsRead) || earlierChars > TextLimits.fileCharsMax(charsRead)) {
+            throw limitExceeded(position, "the aliases up to here expand to too many values for a file of this size");
+        }
+    }
+
+    @Override
+    public boolean checkEvent(Event.ID id) {
+        return parser.checkEvent(id);
+    }
+
+    @Override
+    public Event peekEvent() {
+        return parser.peekEvent();
+    }
+
+    @Override
+    public Event getEvent() {
+        Event event = parser.getEvent();
+        if (event instanceof NodeEvent node) {
+            beginNode(node);
+        } else if (event instanceof CollectionEndEvent) {
+            endNode(open.pop().size);
+        } else if (event.is(Event.ID.DocumentStart)) {
+            anchors.clear();
+        }
+        return event;
+    }
+
+    private void beginNode(NodeEvent event) {
+        if (open.size() > TextLimits.YAML_DEPTH_MAX) {
             throw limitExceeded(
                     event.getStartMark(),
                     "the document is nested more than " + TextLimits.YAML_DEPTH_MAX + " levels deep");
         }
+        OpenCollection parent = open.peek();
+        if (parent != null && parent.key == null) {
+            parent.position = event.getStartMark();
+        }
         if (event instanceof AliasEvent) {
-            return checkAlias(event, depth);
+            endNode(checkAlias(event, open.size()));
+            return;
         }
         NodeSize nodeSize = new NodeSize();
         if (event.getAnchor() != null) {
@@ -130,25 +204,40 @@ public final class YamlCheck {
         }
         if (event instanceof ScalarEvent scalar) {
             checkScalar(scalar, nodeSize);
+            endNode(nodeSize);
         } else {
             checkTag(((CollectionStartEvent) event).getTag(), event, nodeSize);
-            if (event.is(Event.ID.MappingStart)) {
-                checkMapping(nodeSize, depth);
-            } else {
-                checkSequence(nodeSize, depth);
-            }
-            parser.getEvent();
+            nodeSize.isMapping = event.is(Event.ID.MappingStart);
+            nodeSize.isMergeable = true;
+            open.push(new OpenCollection(nodeSize, event.getStartMark()));
         }
-        nodeSize.isComplete = true;
-        return nodeSize;
+    }
+
+    /** Adds the node to the collection that contains it. */
+    private void endNode(NodeSize node) {
+        node.isComplete = true;
+        OpenCollection parent = open.peek();
+        if (parent == null) {
+            pathChars += node.pathChars;
+        } else if (!parent.size.isMapping) {
+            parent.size.isMergeable &= node.isMapping;
+            parent.size.add(node, SYNTAX_CHARS);
+        } else if (parent.key == null) {
+            addKey(parent, node);
+        } else {
+            if (parent.key.isMergeKey && !node.isMergeable) {
+                recordError(parent.position, MERGE_PROBLEM);
+            }
+            parent.size.add(node, parent.keyChars);
+            parent.key = null;
+        }
     }
 
     private NodeSize checkAlias(NodeEvent alias, int depth) {
         Mark position = alias.getStartMark();
         NodeSize nodeSize = anchors.get(alias.getAnchor());
         if (nodeSize == null) {
-            throw new IllegalArgumentException(positionPrefix(position) + "found undefined alias "
-                    + TextLimits.abbreviate(alias.getAnchor()) + "; put a value that begins with * in quotes");
+            throw new YAMLException(YamlErrors.positionPrefix(position) + YamlErrors.UNDEFINED_ALIAS);
         }
         if (!nodeSize.isComplete) {
             throw limitExceeded(position, "the aliases expand without end, because a value contains itself");
@@ -186,38 +275,18 @@ public final class YamlCheck {
         }
     }
 
-    private void checkSequence(NodeSize list, int depth) {
-        list.isMergeable = true;
-        while (!parser.checkEvent(Event.ID.SequenceEnd)) {
-            NodeSize item = checkNode(depth + 1);
-            list.isMergeable &= item.isMapping;
-            list.add(item, SYNTAX_CHARS);
-        }
-    }
-
-    private void checkMapping(NodeSize mapping, int depth) {
-        mapping.isMapping = true;
-        mapping.isMergeable = true;
-        Set<String> names = new HashSet<>();
-        while (!parser.checkEvent(Event.ID.MappingEnd)) {
-            Mark position = parser.peekEvent().getStartMark();
-            NodeSize key = checkNode(depth + 1);
-            long keyChars = key.chars;
-            if (key.text == null) {
-                // A collection as a key, as in {{ name }}, is later converted to JSON text, whose escaping can double
-                // its size.
-                keyChars = 2 * (key.chars + SYNTAX_CHARS * key.values);
-                addChars(keyChars, position, "the keys that are mappings or lists");
-                mapping.height = Math.max(mapping.height, key.height + 1);
-                mapping.values += key.values;
-            } else if (!key.isMergeKey && !names.add(key.text)) {
-                recordError(position, "the key " + TextLimits.abbreviate(key.text) + " is given twice");
-            }
-            NodeSize value = checkNode(depth + 1);
-            if (key.isMergeKey && !value.isMergeable) {
-                recordError(position, "the merge key << must refer to mappings, as in <<: *defaults");
-            }
-            mapping.add(value, keyChars);
+    private void addKey(OpenCollection mapping, NodeSize key) {
+        mapping.key = key;
+        mapping.keyChars = key.chars;
+        if (key.text == null) {
+            // A collection as a key, as in {{ name }}, is later converted to JSON text, whose escaping can double its
+            // size.
+            mapping.keyChars = 2 * (key.chars + SYNTAX_CHARS * key.values);
+            addChars(mapping.keyChars, mapping.position, "the keys that are mappings or lists");
+            mapping.size.height = Math.max(mapping.size.height, key.height + 1);
+            mapping.size.values += key.values;
+        } else if (!key.isMergeKey && !mapping.names.add(key.text)) {
+            recordError(mapping.position, "the key " + TextLimits.abbreviate(key.text) + " is given twice");
         }
     }
 
@@ -230,15 +299,11 @@ public final class YamlCheck {
 
     private void recordError(Mark position, String problem) {
         if (firstError == null) {
-            firstError = positionPrefix(position) + problem;
+            firstError = YamlErrors.positionPrefix(position) + problem;
         }
     }
 
     private static ExceededException limitExceeded(Mark position, String problem) {
-        return new ExceededException(positionPrefix(position) + problem);
-    }
-
-    static String positionPrefix(Mark mark) {
-        return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1) + ": ";
+        return new ExceededException(YamlErrors.positionPrefix(position) + problem);
     }
 }

@@ -25,9 +25,6 @@ public final class YamlReader {
     private static final String MERGE_FIRST_CHARS = "<";
     private static final String NULL_FIRST_CHARS = "~nN\0";
 
-    /** This is high, because the caller of {@link #stream} limits alias expansion itself. */
-    private static final int STREAM_ALIASES_MAX = 10_000_000;
-
     private YamlReader() {}
 
     /**
@@ -69,7 +66,7 @@ public final class YamlReader {
      * {@link YamlCheck}.
      */
     public static Iterable<Node> readDocuments(String text) {
-        LoaderOptions options = options(Integer.MAX_VALUE);
+        LoaderOptions options = options();
         // No objects are created from tags, so applications may use any.
         options.setTagInspector(tag -> true);
         return new Yaml(options).composeAll(new StringReader(text));
@@ -77,10 +74,11 @@ public final class YamlReader {
 
     /**
      * Parses one document of any size, streaming the items of some lists to the sink. Those lists are empty in the
-     * result.
+     * result. Merge keys are applied.
      *
      * @param lists the names of the top-level lists to stream
      * @param sink receives the list's name and each item
+     * @throws ExceededException if the text is nested too deeply, or its aliases expand too far
      */
     public static @Nullable Node stream(LineLimitingReader text, Set<String> lists, BiConsumer<String, Node> sink) {
         return streamingComposer(text, lists, sink).getSingleNode();
@@ -94,14 +92,16 @@ public final class YamlReader {
 
     private static StreamingListComposer streamingComposer(
             LineLimitingReader text, Set<String> lists, BiConsumer<String, Node> sink) {
-        LoaderOptions options = options(STREAM_ALIASES_MAX);
+        LoaderOptions options = options();
         options.setCodePointLimit(Integer.MAX_VALUE);
-        return new StreamingListComposer(text, options, lists, sink);
+        options.setMergeOnCompose(true);
+        return new StreamingListComposer(text, new YamlCheck(text, options), options, lists, sink);
     }
 
-    private static LoaderOptions options(int aliasesMax) {
+    private static LoaderOptions options() {
         LoaderOptions options = new LoaderOptions();
-        options.setMaxAliasesForCollections(aliasesMax);
+        // YamlCheck limits what the aliases expand to, so their number does not matter.
+        options.setMaxAliasesForCollections(Integer.MAX_VALUE);
         options.setNestingDepthLimit(TextLimits.YAML_DEPTH_MAX);
         return options;
     }
