@@ -136,7 +136,6 @@
     <codemirror.version>5.65.21</codemirror.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
-    <dotenv.version>3.2.0</dotenv.version>
     <envoy-api.version>1.0.49</envoy-api.version>
     <errorprone.version>2.53.0</errorprone.version>
     <flupke.version>0.9.4</flupke.version>
@@ -570,11 +569,6 @@
         <groupId>com.jayway.jsonpath</groupId>
         <artifactId>json-path</artifactId>
         <version>${json-path.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.github.cdimascio</groupId>
-        <artifactId>dotenv-java</artifactId>
-        <version>${dotenv.version}</version>
       </dependency>
       <dependency>
         <groupId>io.prometheus</groupId>
