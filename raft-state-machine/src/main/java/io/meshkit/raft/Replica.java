@@ -122,6 +122,11 @@ public interface Replica extends AutoCloseable {
     /** Completes when this member has applied the log index. */
     CompletableFuture<Void> awaitApplied(long index, long deadlineMs);
 
+    /** On the leader, completes when it has applied all that was committed before this call, also in earlier terms. */
+    default CompletableFuture<Void> awaitCommitted(long deadlineMs) {
+        return readIndex(deadlineMs).thenCompose(index -> awaitApplied(index, deadlineMs));
+    }
+
     /** Completes when this member has applied the revision, which is the registry's counter of changes. */
     CompletableFuture<Void> awaitRevision(long revision, long deadlineMs);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.v1.ConfigDocument;
@@ -90,6 +91,8 @@ class ReleasedCrashIT {
     }
 
     private static void assertGoesOn(ReleasedQuorum quorum) {
+        // Only the operator may end the possibility of a rollback.
+        assertThat(quorum.ok("quorum", "status")).contains("\nfeature level " + FeatureLevel.OLDEST_SERVED + ":");
         quorum.ok("mesh", "shards", "create", "after-the-crash", "--count", "1");
         quorum.ok("quorum", "hash");
         quorum.ok("mesh", "audit", "verify");

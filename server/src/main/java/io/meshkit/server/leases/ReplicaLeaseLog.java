@@ -38,7 +38,7 @@ public final class ReplicaLeaseLog implements LeaseLog {
 
     @Override
     public CompletableFuture<Void> confirm(long timeoutMs) {
-        return replica.readIndex(timeoutMs).thenCompose(index -> replica.awaitApplied(index, timeoutMs));
+        return replica.awaitCommitted(timeoutMs);
     }
 
     @Override

@@ -82,6 +82,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     private final SecureRandom random = new SecureRandom();
     private final BackgroundLoop loop = new BackgroundLoop("leader-upkeep", this::step);
     private boolean initialized;
+    private long caughtUpTerm = -1;
 
     /**
      * Creates the loop without starting it.
@@ -126,6 +127,7 @@ public final class LeaderUpkeep implements AutoCloseable {
         boolean hasMoreWork = false;
         try {
             if (replica.isLeader()) {
+                catchUp();
                 hasMoreWork = proposeNext();
             }
             initialized |= isInitialized();
@@ -142,6 +144,15 @@ public final class LeaderUpkeep implements AutoCloseable {
         }
         // Sleep for 1 ms if there is more work, and otherwise for the interval.
         Pause.sleep(clock, hasMoreWork ? () -> 1 : initialized ? intervalMs : () -> INITIALIZATION_INTERVAL_MS);
+    }
+
+    /** After a crash, a leader may still be replaying its log, and an empty store would pass for a new quorum. */
+    private void catchUp() {
+        long term = replica.currentTerm();
+        if (caughtUpTerm != term) {
+            Waits.await(replica.awaitCommitted(PROPOSAL_TIMEOUT_MS), Deadline.inMs(PROPOSAL_TIMEOUT_MS));
+            caughtUpTerm = term;
+        }
     }
 
     private boolean isInitialized() {
@@ -215,7 +226,6 @@ public final class LeaderUpkeep implements AutoCloseable {
             }
             long limit = peersMax.getAsLong();
             if (limit > 0 && limit != StateMeta.limits(view).peersMax()) {
-
                 return SetPeerLimitRequest.newBuilder()
                         .setOptions(MutationOptions.newBuilder().setReason("limits.peers-max is " + limit))
                         .setPeersMax(limit)

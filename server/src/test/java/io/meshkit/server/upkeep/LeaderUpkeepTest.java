@@ -26,6 +26,7 @@ import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.UpsertShardRequest;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -81,8 +82,12 @@ class LeaderUpkeepTest {
     }
 
     private LeaderUpkeep upkeep() {
+        return upkeep(replica);
+    }
+
+    private LeaderUpkeep upkeep(FakeReplica leader) {
         return new LeaderUpkeep(
-                        replica,
+                        leader,
                         "c",
                         () -> new JournalRetention(0, 0, 0),
                         () -> new PeerRetention("false", 1_000),
@@ -108,6 +113,23 @@ class LeaderUpkeepTest {
         try (LeaderUpkeep upkeep = upkeep()) {
             assertThat(upkeep).isNotNull();
             Await.until(() -> approvals() == 0);
+        }
+    }
+
+    @Test
+    void leaderThatStillReplaysItsLog_doesNotTakeTheQuorumForNew() throws Exception {
+        try (FakeReplica restarted = new FakeReplica()) {
+            // The first entry is committed, and the store is empty.
+            restarted.scriptReadIndex(CompletableFuture.completedFuture(1L));
+            try (LeaderUpkeep upkeep = upkeep(restarted)) {
+                assertThat(upkeep).isNotNull();
+                Await.until(() -> restarted.readIndexCalls.get() > 0 || restarted.index() > 0);
+
+                assertThat(restarted.index()).as("entries that it has proposed").isZero();
+                restarted.apply(Peers.register("p"));
+                Await.until(() -> restarted.index() > 1);
+                assertThat(restarted.featureLevel()).isEqualTo(1);
+            }
         }
     }
 
