@@ -315,7 +315,7 @@ public final class Main implements HelpPageWriter {
     private static int printUsageError(ParameterException e, String[] args, Streams streams) {
         StringBuilder hint = new StringBuilder();
         if (e instanceof UnmatchedArgumentException unmatched) {
-            List<String> suggestions = unmatched.getSuggestions();
+            List<String> suggestions = suggestions(unmatched);
             if (!unmatched.isUnknownOption()
                     && !e.getCommandLine().getSubcommands().isEmpty()) {
                 suggestCommand(unmatched, args, streams).ifPresent(hint::append);
@@ -329,6 +329,15 @@ public final class Main implements HelpPageWriter {
         }
         ErrorDetail detail = CommandLineErrors.usage(e, hint.toString());
         return ErrorPrinter.print(detail, isJson(Arrays.asList(args)), streams);
+    }
+
+    /** Prefers an option with the same meaning to those that only begin alike. */
+    private static List<String> suggestions(UnmatchedArgumentException e) {
+        String synonym = Map.of("--verb", "--rpc", "--version", "--to-version", "--ending-within", "--expiring-within")
+                .get(e.getUnmatched().getFirst().split("=", -1)[0]);
+        return synonym != null && e.getCommandLine().getCommandSpec().findOption(synonym) != null
+                ? List.of(synonym)
+                : e.getSuggestions();
     }
 
     private static Optional<String> suggestCommand(UnmatchedArgumentException e, String[] args, Streams streams) {

@@ -143,9 +143,7 @@ public final class FakeRegistry implements AutoCloseable {
 
     /** Begins a response to WhoAmI from a server of this version. */
     public static WhoAmIResponse.Builder caller() {
-        return WhoAmIResponse.newBuilder()
-                .setFeatureLevelMax(FeatureLevel.NEWEST)
-                .setTime(Timestamps.now());
+        return WhoAmIResponse.newBuilder().setFeatureLevel(FeatureLevel.NEWEST).setTime(Timestamps.now());
     }
 
     private static ByteArrayInputStream stream(String pem) {

@@ -92,6 +92,12 @@ final class CommonErrors {
 
     /** Returns the error for a member whose version or feature level this version does not work with. */
     static RegistryException quorumTooOld(GetQuorumStatusResponse status) {
+        if (status.getFeatureLevelMax() > FeatureLevel.OLDEST_SERVED) {
+            return RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    status.getTrouble(),
+                    "See the members and their versions with: omnirelay quorum status");
+        }
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "the quorum is too old for this command: " + status.getNode() + " runs version " + status.getVersion()

@@ -16,7 +16,7 @@ import io.meshkit.v1.QuorumServiceGrpc;
  */
 public enum ServerLevel {
     SUPPORTED,
-    /** The server runs 0.6.0 or earlier, and the caller may not read its feature level. */
+    /** The server has not reported a sufficient level, and the caller may not read its status. */
     UNKNOWN;
 
     /**
@@ -25,8 +25,7 @@ public enum ServerLevel {
      * @throws io.meshkit.api.RegistryException PRECONDITION_FAILED if it is too old
      */
     static ServerLevel of(CallerRights rights, MeshKitClient client, CallSettings settings) {
-        // Such a server refuses calls by itself while the level is too low.
-        if (rights.caller().getFeatureLevelMax() > FeatureLevel.OLDEST_SERVED) {
+        if (rights.caller().getFeatureLevel() >= FeatureLevel.OLDEST_SERVED) {
             return SUPPORTED;
         }
         if (!rights.mayCallForAllRecords(QuorumServiceGrpc.getGetQuorumStatusMethod())) {
@@ -34,7 +33,10 @@ public enum ServerLevel {
         }
         GetQuorumStatusResponse status = client.call(
                 QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance(), settings);
-        if (status.getFeatureLevel() < FeatureLevel.OLDEST_SERVED) {
+        // A member of this version that reports no obstacle is starting, and makes calls wait by itself.
+        boolean isStarting = status.getFeatureLevelMax() > FeatureLevel.OLDEST_SERVED
+                && status.getTrouble().isEmpty();
+        if (status.getFeatureLevel() < FeatureLevel.OLDEST_SERVED && !isStarting) {
             throw CommonErrors.quorumTooOld(status);
         }
         return SUPPORTED;

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.doctor;
 
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
@@ -163,7 +164,9 @@ public final class MemberChecks {
         return Check.VERSION.warning(
                 "quorum",
                 "the members run different versions: " + observation,
-                "Upgrade the remaining members, one at a time.");
+                members.getFirst().status().getFeatureLevel() < FeatureLevel.OLDEST_SERVED
+                        ? "Stop the remaining members, and start them with the new version."
+                        : "Upgrade the remaining members, one at a time.");
     }
 
     private static List<Finding> checkClocks(List<MemberFacts> members) {

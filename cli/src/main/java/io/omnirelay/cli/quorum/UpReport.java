@@ -151,6 +151,8 @@ record UpReport(Layout layout, String upCommandLine, boolean isNew, Format forma
         } else if (outcome.isServing()) {
             summary = "The quorum is served by " + String.join(", ", outcome.nodes(node -> node.state() == State.READY))
                     + ".";
+        } else if (runningNodes.size() >= outcome.majority()) {
+            summary = "The quorum does not serve yet. It keeps running on " + String.join(", ", runningNodes) + ".";
         } else {
             summary = String.join(", ", runningNodes) + " keep" + (runningNodes.size() == 1 ? "s" : "")
                     + " running, and start"

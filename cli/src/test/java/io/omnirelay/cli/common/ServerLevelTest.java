@@ -2,6 +2,7 @@ package io.omnirelay.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.Cli;
@@ -46,7 +47,7 @@ class ServerLevelTest {
                         .split(" "));
     }
 
-    /** A released server does not say in WhoAmI which levels it supports. */
+    /** A released server does not say in WhoAmI which level it has. */
     private void released(String version, int level, int levelMax) {
         registry.on(
                 "WhoAmI",
@@ -85,6 +86,26 @@ class ServerLevelTest {
         released("0.6.0", 5, 6);
 
         assertThat(run("mesh peers list").err()).contains("omnirelay quorum upgrade finalize --yes");
+    }
+
+    @Test
+    void upgradedMemberOfAnOldQuorum_namesTheObstacle_andIsWaitedForIfThereIsNone() {
+        GetQuorumStatusResponse.Builder status =
+                GetQuorumStatusResponse.newBuilder().setFeatureLevel(5).setFeatureLevelMax(FeatureLevel.NEWEST);
+        registry.on(
+                "WhoAmI",
+                _ -> FakeRegistry.caller()
+                        .addScopes("mesh.admin")
+                        .setFeatureLevel(5)
+                        .build());
+        registry.on("GetQuorumStatus", _ -> status.build());
+        assertThat(run("mesh peers list").exitCode()).isZero();
+
+        status.setTrouble("node-1 runs version 0.5.0");
+        Cli.Result result = run("mesh peers list");
+
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.err()).contains("node-1 runs version 0.5.0");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.omnirelay.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.CertificateInUse;
 import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -26,8 +27,8 @@ class MemberChecksTest {
                 .setBase64Intrinsic(true)
                 .setCommittedIndex(50_000)
                 .setAppliedIndex(50_000)
-                .setFeatureLevel(2)
-                .setFeatureLevelMax(2)
+                .setFeatureLevel(FeatureLevel.NEWEST)
+                .setFeatureLevelMax(FeatureLevel.NEWEST)
                 .setDiskFreeBytes(50L << 30)
                 .addCertificates(certificate("main", NOW.minus(Duration.ofDays(100)), Duration.ofDays(825)));
     }

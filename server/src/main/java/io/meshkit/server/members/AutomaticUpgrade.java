@@ -4,17 +4,19 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.PositionTokens;
+import io.meshkit.internal.v1.FinalizeRequest;
+import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.lifecycle.BackgroundLoop;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
-import io.meshkit.v1.Command;
-import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.FinalizeUpgradeRequest;
+import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.MutationOptions;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,25 +34,23 @@ public final class AutomaticUpgrade implements AutoCloseable {
     private final Replica replica;
     private final String clusterId;
     private final Upgrades upgrades;
-    private final BiFunction<Command, Deadline, CommandOutcome> proposer;
+    private final Finalizer finalizer;
     private final BackgroundLoop loop = new BackgroundLoop("automatic-upgrade", this::step);
 
     private volatile Optional<RegistryException> obstacle = Optional.empty();
 
-    /**
-     * Creates the task without starting it.
-     *
-     * @param proposer sends a command to the leader, and waits for its outcome
-     */
-    public AutomaticUpgrade(
-            Replica replica,
-            String clusterId,
-            Upgrades upgrades,
-            BiFunction<Command, Deadline, CommandOutcome> proposer) {
+    /** Asks another member, which leads, to finalize the upgrade. */
+    public interface Finalizer {
+        CompletableFuture<FinalizeUpgradeResponse> finalizeUpgrade(
+                NodeId leader, FinalizeRequest request, long timeoutMs);
+    }
+
+    /** Creates the task without starting it. */
+    public AutomaticUpgrade(Replica replica, String clusterId, Upgrades upgrades, Finalizer finalizer) {
         this.replica = replica;
         this.clusterId = clusterId;
         this.upgrades = upgrades;
-        this.proposer = proposer;
+        this.finalizer = finalizer;
     }
 
     public AutomaticUpgrade start() {
@@ -82,9 +82,10 @@ public final class AutomaticUpgrade implements AutoCloseable {
 
     void attempt() {
         int level = replica.featureLevel();
+        Optional<NodeId> leader = replica.leader();
         try (StoreSnapshot view = replica.snapshot()) {
             // A new quorum has no key until its leader has raised it to the newest level.
-            if (replica.leader().isEmpty() || !PositionTokens.hasKey(view, clusterId)) {
+            if (leader.isEmpty() || !PositionTokens.hasKey(view, clusterId)) {
                 return;
             }
             if (StateMeta.checkNotRestoring(view).isPresent()) {
@@ -92,25 +93,32 @@ public final class AutomaticUpgrade implements AutoCloseable {
                 return;
             }
         }
-        List<String> problems = upgrades.askMembers(FeatureLevel.OLDEST_SERVED).problems();
-        if (!problems.isEmpty()) {
-            report(MemberErrors.membersBlockUpgrade(level, problems));
+        Upgrades.Support support = upgrades.askMembers(FeatureLevel.OLDEST_SERVED);
+        if (!support.problems().isEmpty()) {
+            report(MemberErrors.membersBlockUpgrade(level, support.problems()));
             return;
         }
         obstacle = Optional.empty();
-        Command command = Upgrades.raiseCommand(
-                PRINCIPAL,
-                MutationOptions.newBuilder()
-                        .setReason("feature level " + level + " is too old to be served")
-                        .build(),
-                FeatureLevel.OLDEST_SERVED,
-                FeatureLevel.OLDEST_SERVED_VERSION);
-        CommandOutcome outcome = proposer.apply(command, Deadline.inMs(PROPOSAL_TIMEOUT_MS));
-        if (outcome.hasRejection()) {
-            report(new RegistryException(outcome.getRejection()));
+        MutationOptions options = MutationOptions.newBuilder()
+                .setReason("feature level " + level + " is too old to be served")
+                .build();
+        Deadline deadline = Deadline.inMs(PROPOSAL_TIMEOUT_MS);
+        if (replica.isLeader()) {
+            upgrades.raise(
+                    PRINCIPAL, options, FeatureLevel.OLDEST_SERVED, FeatureLevel.OLDEST_SERVED_VERSION, deadline);
+        } else if (support.commonLevel() == FeatureLevel.OLDEST_SERVED) {
+            // Only the leader may raise the level. One member supports no higher level, so finalizing stops at this
+            // one.
+            FinalizeRequest request = FinalizeRequest.newBuilder()
+                    .setPrincipal(PRINCIPAL)
+                    .setRequest(FinalizeUpgradeRequest.newBuilder().setOptions(options))
+                    .build();
+            Waits.await(finalizer.finalizeUpgrade(leader.get(), request, PROPOSAL_TIMEOUT_MS), deadline);
         } else {
-            LOG.info("Raised the quorum's feature level from {} to {}", level, FeatureLevel.OLDEST_SERVED);
+            // The leader runs this version, and does it by itself.
+            return;
         }
+        LOG.info("Raised the quorum's feature level from {} to {}", level, FeatureLevel.OLDEST_SERVED);
     }
 
     private void report(RegistryException error) {

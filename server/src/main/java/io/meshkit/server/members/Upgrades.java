@@ -61,7 +61,7 @@ public final class Upgrades {
         int targetLevel = currentLevel == FeatureLevel.NEWEST ? currentLevel : commonLevel(currentLevel);
         MutationOptions options = request.getRequest().getOptions();
         if (targetLevel > currentLevel && !options.getDryRun()) {
-            propose(raiseCommand(request.getPrincipal(), options, targetLevel, version), deadline);
+            raise(request.getPrincipal(), options, targetLevel, version, deadline);
         }
         return FinalizeUpgradeResponse.newBuilder()
                 .setFeatureLevel(targetLevel)
@@ -114,19 +114,16 @@ public final class Upgrades {
         return new Support(commonLevel, problems);
     }
 
-    static Command raiseCommand(String principal, MutationOptions callerOptions, int level, String version) {
+    void raise(String principal, MutationOptions callerOptions, int level, String firstVersion, Deadline deadline) {
         RaiseFeatureLevelRequest request = RaiseFeatureLevelRequest.newBuilder()
                 .setOptions(MutationOptions.newBuilder()
                         .setRequestId(RequestIds.next("upgrade"))
                         .setReason(callerOptions.getReason())
                         .setChangeTicket(callerOptions.getChangeTicket()))
                 .setLevel(level)
-                .setVersion(version)
+                .setVersion(firstVersion)
                 .build();
-        return Commands.wrapAsSystem(request, principal);
-    }
-
-    private void propose(Command command, Deadline deadline) {
+        Command command = Commands.wrapAsSystem(request, principal);
         long waitMs = Math.min(PROPOSAL_TIMEOUT_MS, deadline.remainingMs());
         Waits.awaitAccepted(replica.propose(command, waitMs), Deadline.inMs(waitMs));
     }

@@ -3,7 +3,6 @@ package io.meshkit.server.rpc;
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.access.TokenKind;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
@@ -119,7 +118,7 @@ public final class NodeRpcHandlers {
                 .addAllRights(principal.grants().heldRights(nowMs))
                 .setNode(replica.self().value())
                 .setLeader(replica.leader().map(NodeId::value).orElse(""))
-                .setFeatureLevelMax(FeatureLevel.NEWEST)
+                .setFeatureLevel(replica.featureLevel())
                 .setTime(Times.timestamp(nowMs));
         if (credential.getExpiresAtMs() > 0) {
             response.setExpiresAt(Times.timestamp(credential.getExpiresAtMs()));

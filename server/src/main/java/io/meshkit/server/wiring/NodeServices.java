@@ -118,7 +118,7 @@ public record NodeServices(
         LeaderProposals proposals = new LeaderProposals(replica, memberClients.leader(), retry, log);
         Upgrades upgrades = new Upgrades(replica, memberClients.members()::members, node.version());
         AutomaticUpgrade automaticUpgrade =
-                new AutomaticUpgrade(replica, node.clusterId(), upgrades, proposals::submit);
+                new AutomaticUpgrade(replica, node.clusterId(), upgrades, memberClients.members()::finalizeUpgrade);
         return new NodeServices(
                 replica,
                 log,

@@ -13,11 +13,14 @@ import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.FakeReplica;
+import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RestoreBegin;
 import io.meshkit.v1.RestoreRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,11 +33,12 @@ class AutomaticUpgradeTest {
 
     private final FakeReplica replica = new FakeReplica();
     private final Map<NodeId, Integer> supportedLevels = new HashMap<>(Map.of(FakeReplica.OTHER, FeatureLevel.NEWEST));
+    private final List<NodeId> finalizers = new ArrayList<>();
     private final AutomaticUpgrade upgrade = new AutomaticUpgrade(
-            replica,
-            CLUSTER_ID,
-            new Upgrades(replica, (node, _) -> answer(node), "9.9"),
-            (command, _) -> replica.apply(command));
+            replica, CLUSTER_ID, new Upgrades(replica, (node, _) -> answer(node), "9.9"), (leader, _, _) -> {
+                finalizers.add(leader);
+                return CompletableFuture.completedFuture(FinalizeUpgradeResponse.getDefaultInstance());
+            });
 
     @AfterEach
     void close() {
@@ -69,9 +73,21 @@ class AutomaticUpgradeTest {
     }
 
     @Test
-    void oldQuorum_risesOnlyToTheOldestServedLevel_alsoFromAFollower() {
+    void follower_asksOnlyALeaderThatWouldStopAtTheOldestServedLevel() {
         initializeAsAnOldRelease();
         replica.elect(Optional.of(FakeReplica.OTHER));
+
+        assertThat(obstacleAfterAttempt()).isEmpty();
+        assertThat(finalizers).isEmpty();
+
+        supportedLevels.put(FakeReplica.OTHER, FeatureLevel.OLDEST_SERVED);
+        assertThat(obstacleAfterAttempt()).isEmpty();
+        assertThat(finalizers).containsExactly(FakeReplica.OTHER);
+    }
+
+    @Test
+    void oldQuorum_risesOnlyToTheOldestServedLevel() {
+        initializeAsAnOldRelease();
 
         assertThat(obstacleAfterAttempt()).isEmpty();
 

@@ -11,6 +11,7 @@ import com.jayway.jsonpath.Option;
 import com.jayway.jsonpath.spi.json.GsonJsonProvider;
 import com.jayway.jsonpath.spi.mapper.GsonMappingProvider;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** One path of {@code -o jsonpath}, such as {@code .peers[*].id}, which the JsonPath library evaluates. */
 final class JsonPathQuery {
@@ -24,6 +25,10 @@ final class JsonPathQuery {
     /** The library recurses for each step of a path. */
     private static final int CHARS_MAX = 1024;
 
+    /** Forms of kubectl that the library accepts, but reads otherwise: an escaped dot, and a slice such as [0:-1]. */
+    private static final Pattern MISREAD =
+            Pattern.compile("^[^\\[]*\\\\\\.|][^\\[]*\\\\\\.|\\[(\\d+:-\\d+|-\\d+:\\d+|-?\\d*:-?\\d*:\\d+)]");
+
     private final String expression;
     private final JsonPath path;
 
@@ -35,6 +40,11 @@ final class JsonPathQuery {
         }
         if (!expression.matches("(?s)[$@.\\[].*")) {
             throw new IllegalArgumentException("{" + expression + "} is not a path; a path must begin with a dot");
+        }
+        if (MISREAD.matcher(expression).find()) {
+            throw new IllegalArgumentException(
+                    expression
+                            + " is not supported: write a key with a dot as ['a.b'], and a slice without a step, and with bounds of one sign");
         }
         try {
             path = JsonPath.compile("$" + expression.replaceFirst("^[$@]?(\\.$)?", ""));

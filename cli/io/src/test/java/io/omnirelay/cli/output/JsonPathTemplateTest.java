@@ -61,7 +61,6 @@ class JsonPathTemplateTest {
                     <{.peers[?(@.rev>10)].id}>                        | <>
                     {.peers.length()} {.peers[*].tags.length()}       | 3 2 1 0
                     {.peers[?(@.id==$.peers[1].id)].n}                | 2
-                    {.peers[0:3:2].id}                                | a b c
                     {.peers[?(@.id =~ /[ab]/)].id}                    | a b
                     {.peers[?("z" in @.tags)].id}                     | b
                     {.peers[?(!@.role)].id}                           | b
@@ -79,6 +78,9 @@ class JsonPathTemplateTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {.peers[::-1]}                   | not a valid path
+                    {.peers[0].labels.a\\.b}         | is not supported
+                    {.peers[0:-1]}                   | is not supported
+                    {.peers[0:3:2]}                  | is not supported
                     {.peers[2,0:2]}                  | not a valid path
                     {.kind .peers}                   | not a valid path
                     {.peers[0,]}                     | not a valid path

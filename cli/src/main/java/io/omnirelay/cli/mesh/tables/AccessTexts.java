@@ -74,7 +74,7 @@ public final class AccessTexts {
                 identity.toBuilder()
                         .clearRights()
                         .clearTime()
-                        .clearFeatureLevelMax()
+                        .clearFeatureLevel()
                         .build(),
                 streams);
         if (identity.getRightsCount() > 0) {
