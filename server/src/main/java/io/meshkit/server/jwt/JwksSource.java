@@ -3,8 +3,8 @@ package io.meshkit.server.jwt;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.omnirelay.transport.tls.TrustedCas;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -24,6 +24,8 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -96,26 +98,50 @@ public final class JwksSource {
         if (jwkSet.length > BYTES_MAX) {
             throw new IOException(sourceName + " has more than " + BYTES_MAX + " bytes");
         }
-        List<JWK> keys;
+        List<Object> entries;
         try {
-            keys = JWKSet.parse(new String(jwkSet, StandardCharsets.UTF_8)).getKeys();
+            entries = JSONObjectUtils.getJSONArray(
+                    JSONObjectUtils.parse(new String(jwkSet, StandardCharsets.UTF_8)), "keys");
         } catch (ParseException e) {
             throw new IOException(sourceName + " is not a JWK Set", e);
         }
-        if (keys.size() > KEYS_MAX) {
-            throw new IOException(sourceName + " has " + keys.size() + " keys, at most " + KEYS_MAX + " are allowed");
+        if (entries == null) {
+            throw new IOException(sourceName + " is not a JWK Set");
         }
-        List<JWK> usableKeys = new ArrayList<>();
-        for (JWK key : keys) {
-            if (isUsable(key)) {
-                usableKeys.add(key.toPublicJWK());
-            }
+        List<JWK> usableKeys =
+                entries.stream().flatMap(entry -> usableKey(entry).stream()).toList();
+        if (usableKeys.size() > KEYS_MAX) {
+            throw new IOException(
+                    sourceName + " has " + usableKeys.size() + " keys, at most " + KEYS_MAX + " are allowed");
         }
         if (usableKeys.isEmpty()) {
-            throw new IOException(
+            throw new NoUsableKeyException(
                     sourceName + " has no RSA key of at least " + RSA_BITS_MIN + " bits or EC key for signatures");
         }
         return usableKeys;
+    }
+
+    /** The issuer has published a key set, and none of its keys can be used. It has withdrawn the earlier ones. */
+    static final class NoUsableKeyException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NoUsableKeyException(String message) {
+            super(message);
+        }
+    }
+
+    /** A key that cannot be parsed is ignored, as RFC 7517, section 5 asks. */
+    @SuppressWarnings("unchecked") // The keys of a JSON object are strings.
+    private static Optional<JWK> usableKey(@Nullable Object entry) {
+        try {
+            return entry instanceof Map<?, ?> key
+                    ? Optional.of(JWK.parse((Map<String, Object>) key))
+                            .filter(JwksSource::isUsable)
+                            .map(JWK::toPublicJWK)
+                    : Optional.empty();
+        } catch (ParseException | RuntimeException e) {
+            return Optional.empty();
+        }
     }
 
     private static boolean isUsable(JWK key) {

@@ -178,6 +178,9 @@ public final class JwtKeys implements AutoCloseable {
         try {
             fetchedKeys = List.copyOf(source.fetch());
         } catch (IOException | RuntimeException e) {
+            if (e instanceof JwksSource.NoUsableKeyException) {
+                keys = List.of();
+            }
             failedFetches.inc();
             throw e;
         }

@@ -34,6 +34,8 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JwksSourceTest {
     private static final Issuer ISSUER = new Issuer("a", "k", 0);
@@ -84,6 +86,20 @@ class JwksSourceTest {
         assertThatThrownBy(() -> read(new JWKSet(List.of(secret, short1024)).toString(false)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("has no RSA key of at least 2048 bits");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"kty\":\"RSA\",\"e\":\"AQAB\"}",
+                "{\"kty\":\"EC\",\"crv\":\"BP-256\",\"x\":\"AA\",\"y\":\"AA\"}",
+                "null",
+                "7"
+            })
+    void file_keyThatCannotBeParsed_isIgnored(String odd) throws Exception {
+        assertThat(read("{\"keys\":[" + odd + "," + ISSUER.ec.toPublicJWK() + "]}"))
+                .containsExactly(ISSUER.ec.toPublicJWK());
+        assertThatThrownBy(() -> read("{\"keys\":[" + odd + "]}")).isInstanceOf(JwksSource.NoUsableKeyException.class);
     }
 
     @Test
