@@ -394,8 +394,12 @@ class ConsoleIT {
         browser.press("Open");
 
         browser.awaitText("peer-0002");
+        browser.eval("window.held = 'a document'");
         browser.press("Log out");
         browser.awaitText("Bearer token");
+        assertThat(browser.eval("typeof window.held"))
+                .as("the state of the page")
+                .isEqualTo("undefined");
     }
 
     @Test

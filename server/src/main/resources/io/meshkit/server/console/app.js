@@ -19,6 +19,8 @@ const POLL_MS = 3000;
 const regions = new Answer('meshkit/replication/regions');
 
 let me = null;
+/** Whose data this page has held. It outlasts a credential that has expired. */
+let principal = null;
 let trouble = null;
 let live = null;
 let open = null;
@@ -34,15 +36,28 @@ function closeView() {
   open = null;
 }
 
+/** Drops everything that the page holds, so that the next person sees nothing of it. */
+function forgetAll() {
+  state.isLeaving = true;
+  me = null;
+  root.remove();
+  location.reload();
+}
+
 async function enter() {
   try {
     me = await get('meshkit/access/whoami');
+    if (principal !== null && principal !== me.principal) {
+      forgetAll();
+      return;
+    }
+    principal = me.principal;
     trouble = null;
     useRights(me);
     forgetRights();
     regions.forget();
     closeView();
-    Object.values(VIEWS).forEach(view => view.reset?.(me));
+    Object.values(VIEWS).forEach(view => view.reset?.());
     live?.stop();
     live = new Live(['peer', 'cluster', 'rebalance_plan', 'replication', 'approval'], moved).start();
     followHealth(moved);
@@ -148,8 +163,7 @@ function submit(event) {
 
 function leave() {
   useToken('');
-  live.stop();
-  enter();
+  forgetAll();
 }
 
 /** The address names the view, so the browser cannot be left to jump by itself. */

@@ -1,7 +1,7 @@
 // The list of config documents.
 
 import {html} from './lit-html.js';
-import {documentAnswers, documentDrawn, documentPage, formatOf, keepDraftsOf} from './document.js';
+import {documentAnswers, documentDrawn, documentPage, formatOf} from './document.js';
 import {ago, count, matcherOf, who} from './format.js';
 import {Live} from './live.js';
 import {accessEnded, heading} from './parts.js';
@@ -41,9 +41,8 @@ export default {
 
   isLoading: () => !live.whole,
 
-  reset(me) {
+  reset() {
     live = null;
-    keepDraftsOf(me.principal);
   },
 
   opened(moved) {

@@ -9,7 +9,7 @@ import {merge, textDiff} from './diff.js';
 import {ago, clock, count, who} from './format.js';
 import {noAccess} from './parts.js';
 import {canOn, mightOn, namesFor} from './rights.js';
-import {announce, link, linkWith, place, redraw, redrawNow} from './shell.js';
+import {announce, link, linkWith, place, redraw, redrawNow, state} from './shell.js';
 
 const EXTENSIONS = {yaml: 'yaml', json: 'json', properties: 'properties', text: 'txt', structured: 'json'};
 const VALIDATION_DELAY_MS = 200;
@@ -36,16 +36,6 @@ export const documentAnswers = [latest, history, version, status];
 /** Edits by document name, which survive a visit to another view. A new document has the empty name. */
 const drafts = new Map();
 
-let owner = null;
-
-/** Keeps the edits across a new login of the same viewer, but not for anyone else. */
-export function keepDraftsOf(principal) {
-  if (principal !== owner) {
-    drafts.clear();
-  }
-  owner = principal;
-}
-
 /** The names that the viewer may give a new document, unless any name is allowed. */
 const allowedNames = () => (namesFor('PutConfig', 'config').includes('*') ? [] : namesFor('PutConfig', 'config'));
 
@@ -59,7 +49,7 @@ const draftOf = base => {
 
 const isEdited = draft => draft.text !== draft.original;
 
-addEventListener('beforeunload', event => [...drafts.values()].some(isEdited) && event.preventDefault());
+addEventListener('beforeunload', event => !state.isLeaving && [...drafts.values()].some(isEdited) && event.preventDefault());
 
 let library = null;
 let loading = null;

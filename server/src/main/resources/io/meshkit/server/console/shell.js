@@ -45,7 +45,7 @@ export function replace(changes) {
   redraw();
 }
 
-export const state = {announcement: ''};
+export const state = {announcement: '', isLeaving: false};
 
 /** Says it to people who do not see the page; shows it for a moment to those who do. */
 export function announce(text) {
