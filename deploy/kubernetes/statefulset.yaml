@@ -93,8 +93,6 @@ spec:
             # DNS is unauthenticated: every pod that can reach it can look up all services and peers.
             - {name: OMNIRELAY_DNS_HOST, value: 0.0.0.0}
             - {name: OMNIRELAY_DNS_PORT, value: "8600"}
-            # Set this to existing after the first start. A member that has lost its volume then fetches everything from the
-            # others.
             - {name: OMNIRELAY_NODE_INITIAL_STATE, value: new}
           ports:
             - {name: https, containerPort: 9440}

@@ -6,7 +6,8 @@ imagePullSecrets: []
 # The number of hosts that you gave to `omnirelay quorum init`, at least 3. Changing it does not add or remove Raft members.
 replicas: 3
 
-# Change this from new to existing after the first start. A member that has lost its volume then fetches its data from the others.
+# Set this to existing if `omnirelay quorum init` of 0.6.0 or earlier made the secret. Newer files know by themselves that an empty
+# volume means lost data.
 initialState: new
 
 # With OnDelete, pods keep running after a change until you run deploy/kubernetes/rollout. RollingUpdate can lose the majority,

@@ -98,8 +98,6 @@ spec:
             - {name: OMNIRELAY_DNS_HOST, value: 0.0.0.0}
             - {name: OMNIRELAY_DNS_PORT, value: "8600"}
             {{- end }}
-            # Set this to existing after the first start. A member that has lost its volume then fetches everything from the
-            # others.
             - {name: OMNIRELAY_NODE_INITIAL_STATE, value: {{ .Values.initialState -}} }
             {{- range $name, $value := .Values.env }}
             - {name: {{ quote $name }}, value: {{ quote $value -}} }

@@ -28,6 +28,7 @@ import io.meshkit.server.internode.MemberNodeService;
 import io.meshkit.server.internode.NodeServer;
 import io.meshkit.server.internode.RepairNodeService;
 import io.meshkit.server.internode.ReportNodeService;
+import io.meshkit.server.lifecycle.FirstStart;
 import io.meshkit.server.lifecycle.RuntimeInfo;
 import io.meshkit.server.lifecycle.ShutdownStack;
 import io.meshkit.server.lifecycle.StartSequence;
@@ -142,8 +143,11 @@ final class RegistryNode implements AutoCloseable {
             config.clientTlsFiles().read();
             return MemberLinks.open(node);
         });
-        ReplicaConfig replicaConfig =
-                ReplicaConfigs.replicaConfig(config, memberLinks.tls().raft());
+        FirstStart firstStart = new FirstStart(config);
+        ReplicaConfig replicaConfig = ReplicaConfigs.replicaConfig(
+                config,
+                firstStart.isPossible(clock.instant()),
+                memberLinks.tls().raft());
         RepairAdvice advice =
                 new RepairAdvice(replicaConfig, () -> liveConfig.get().storage().freeBytesMin());
         RepairCalls repairs = new GrpcRepairCalls(memberLinks.channels());
@@ -169,6 +173,7 @@ final class RegistryNode implements AutoCloseable {
                 node.tracing().applyListener());
         RatisReplica replica = startSequence.runStep(
                 "store and Raft", () -> startReplica(replicaConfig, node, memberLinks, entries, fatalHandler));
+        firstStart.mark();
         DiskGate disk = node.diskGate();
         MemberWatch memberWatch = startSequence.runStep(
                 "members", () -> startMonitors(replicaConfig, node, replica, memberLinks, disk, fatalHandler));

@@ -43,9 +43,8 @@ public final class Settings {
     /**
      * Returns a warning for each dangerous value.
      *
-     * @param hasData whether the node has run before
      */
-    public static List<Finding> check(String node, Map<String, String> settings, boolean hasData) {
+    public static List<Finding> check(String node, Map<String, String> settings) {
         List<Finding> findings = new ArrayList<>();
         if (numberOrDefault(settings, "storage.free-bytes-min", FREE_BYTES_MIN) < FREE_BYTES_MIN) {
             findings.add(warning(
@@ -90,15 +89,6 @@ public final class Settings {
                     "bootstrap.issuer.issued-only",
                     "anyone who steals the workload CA's key can become an administrator",
                     "Set it to true on every node."));
-        }
-        // With initial-state "new", a node that has lost its data starts empty and forgets its earlier Raft votes.
-        if (hasData && settings.getOrDefault("node.initial-state", "").equals("new")) {
-            findings.add(warning(
-                    node,
-                    settings,
-                    "node.initial-state",
-                    "if the node loses its data, it may vote twice in one election, which can lose writes",
-                    "Set it to existing now that the node has run."));
         }
         return findings.isEmpty() ? List.of(Check.SETTINGS.ok(node, "no dangerous settings")) : findings;
     }

@@ -104,8 +104,8 @@ class MachineTest {
         assertThat(MachineChecks.checkClockSync(reported).result()).isEqualTo(result);
     }
 
-    private static List<String> dangerous(String settings, boolean hasData) {
-        return Settings.check("a", Settings.parse(settings), hasData).stream()
+    private static List<String> dangerous(String settings) {
+        return Settings.check("a", Settings.parse(settings)).stream()
                 .filter(Finding::isWarning)
                 .map(finding -> finding.observation().split(" ")[0])
                 .toList();
@@ -120,8 +120,7 @@ class MachineTest {
             node.initial-state: new                 # /srv/a #1.yaml
             """;
 
-        assertThat(dangerous(defaults, false)).isEmpty();
-        assertThat(dangerous(defaults, true)).containsExactly("node.initial-state");
+        assertThat(dangerous(defaults)).isEmpty();
         assertThat(dangerous("""
                         listen.cors-origins: *                  # a.yaml
                         tls.reload-interval-ms: 0               # a.yaml
@@ -129,7 +128,7 @@ class MachineTest {
                         raft.election-timeout-min-ms: 100       # --set
                         bootstrap.issuer.key: /srv/issuer.key   # a.yaml
                         bootstrap.issuer.issued-only: false     # default
-                        """, false))
+                        """))
                 .containsExactly(
                         "storage.free-bytes-min",
                         "listen.cors-origins",

@@ -34,9 +34,9 @@ final class BootstrapSettings {
                     .hazard("anyone with this key can impersonate any workload until the CA is replaced"),
             toggle(
                             "bootstrap.issuer.issued-only",
-                            false,
+                            true,
                             "Whether a client certificate signed by the workload CA is accepted only if the registry"
-                                    + " issued it. Quorums created by omnirelay turn this on.")
+                                    + " issued it.")
                     .hazard("false: anyone with the CA's key can impersonate any client, including administrators;"
                             + " true: other certificates signed by that CA are refused"),
             path(

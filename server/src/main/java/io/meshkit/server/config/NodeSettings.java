@@ -32,13 +32,17 @@ final class NodeSettings {
                             "new",
                             List.of("new", "existing", "join"),
                             "What an empty data directory means. new: this is the member's first start, unless the"
-                                    + " other members know it. existing: the member has run before and lost its data,"
+                                    + " other members know it, node.new-until has passed, or the file DATA-DIR.started says that it has run before. existing: the member has run before and lost its data,"
                                     + " so it rejoins and copies the data from the others. join: the node waits until"
                                     + " it is added to the quorum; members must list at least one other node of that"
                                     + " quorum.")
-                    .hazard("with new, a member that lost its data can vote twice in a term if no other member answers;"
-                            + " set existing once the quorum has been created")
                     .reloadable(),
+            text(
+                            "node.new-until",
+                            "",
+                            "The time, in RFC 3339, after which node.initial-state new means existing. omnirelay quorum init writes it, so that a host that is set up again from the same files does not start empty. Empty: never.")
+                    .hazard(
+                            "empty: a member that lost its whole disk can vote twice in a term, or serve an empty registry, if no other member answers"),
             number(
                             "node.reload-interval-ms",
                             "ms",

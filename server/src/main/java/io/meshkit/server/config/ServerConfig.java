@@ -12,6 +12,8 @@ import io.omnirelay.transport.policy.PolicyDocument;
 import io.omnirelay.transport.tls.TlsFiles;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +38,7 @@ public record ServerConfig(
         String node,
         Path dataDirectory,
         InitialState initialState,
+        Instant newUntil,
         Listen listen,
         List<String> corsOrigins,
         List<Member> members,
@@ -258,6 +261,7 @@ public record ServerConfig(
                 values.text("node.id"),
                 values.path("node.data-dir"),
                 InitialState.valueOf(values.text("node.initial-state").toUpperCase(Locale.ROOT)),
+                newUntil(values.text("node.new-until"), problems),
                 new Listen(
                         values.text("listen.host"),
                         values.port("listen.https-port"),
@@ -416,5 +420,14 @@ public record ServerConfig(
 
     public String memberSpiffeIdPrefix() {
         return "spiffe://" + clusterId + "/node/";
+    }
+
+    private static Instant newUntil(String text, List<String> problems) {
+        try {
+            return text.isEmpty() ? Instant.MAX : Instant.parse(text);
+        } catch (DateTimeParseException e) {
+            problems.add("node.new-until: must be a time such as 2027-01-31T12:00:00Z");
+            return Instant.MAX;
+        }
     }
 }

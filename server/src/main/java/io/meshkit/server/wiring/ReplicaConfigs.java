@@ -15,15 +15,13 @@ import java.util.Optional;
 public final class ReplicaConfigs {
     private ReplicaConfigs() {}
 
-    public static ReplicaConfig replicaConfig(ServerConfig config, RaftTls.Reloadable reloadableTls) {
-        // The two comparisons say whether an empty data directory may start as a new member, and whether the node joins
-        // an existing quorum.
+    public static ReplicaConfig replicaConfig(ServerConfig config, boolean mayBeNew, RaftTls.Reloadable reloadableTls) {
         return new ReplicaConfig(
                 new NodeId(config.node()),
                 config.clusterId(),
                 config.members().stream().map(QuorumMembers::toMember).toList(),
                 config.dataDirectory(),
-                config.initialState() != ServerConfig.InitialState.EXISTING,
+                mayBeNew,
                 config.initialState() == ServerConfig.InitialState.JOIN,
                 config.raft().earlyElection(),
                 Optional.of(new RaftTls(

@@ -8,6 +8,9 @@ import io.omnirelay.cli.ops.members.Addresses;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.Mapping;
 import io.omnirelay.transport.internal.formats.YamlWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
@@ -17,6 +20,8 @@ import java.util.List;
  * @param members all members of a new quorum or, for a joining node, itself and the existing members
  */
 record NodeYaml(String quorumId, String quorumName, NodeSpec node, List<Mapping> members) {
+    /** A copy of these files that is unpacked later than this is taken for a host that has lost its disk. */
+    private static final Duration FIRST_START_WITHIN = Duration.ofDays(7);
 
     static Mapping member(NodeSpec member) {
         return withPorts(Mapping.of("node", plain(member.node())), member);
@@ -46,7 +51,7 @@ record NodeYaml(String quorumId, String quorumName, NodeSpec node, List<Mapping>
 
     /** Returns the configuration of an initial node of a new quorum, which has the keys to issue certificates. */
     String renderForInitialNode() {
-        Mapping issuers = Mapping.of("issuer", new Inline(keyPair("issuer").with("issued-only", true)))
+        Mapping issuers = Mapping.of("issuer", new Inline(keyPair("issuer")))
                 .with("member-issuer", new Inline(keyPair("member-issuer")));
         // An initial node has separate key pairs for clients (tls/server.*) and for Raft (tls/raft.*).
         return render("new", "server", "raft", issuers);
@@ -58,14 +63,24 @@ record NodeYaml(String quorumId, String quorumName, NodeSpec node, List<Mapping>
      * @param issuedOnly whether to accept a certificate of the workload CA only if the registry itself issued it
      */
     String renderForJoiningNode(boolean issuedOnly) {
-        Mapping issuers = new Mapping().with("issuer", issuedOnly ? new Inline(Mapping.of("issued-only", true)) : null);
+        Mapping issuers =
+                new Mapping().with("issuer", issuedOnly ? null : new Inline(Mapping.of("issued-only", false)));
         return render("join", "member", "member", issuers);
     }
 
     private String render(String initialState, String clientKeyPairName, String raftKeyPairName, Mapping issuers) {
         Mapping cluster = Mapping.of("id", plain(quorumId)).with("name", quoted(quorumName));
-        Mapping nodeSection =
-                Mapping.of("id", plain(node.node())).with("data-dir", "data").with("initial-state", initialState);
+        Mapping nodeSection = Mapping.of("id", plain(node.node()))
+                .with("data-dir", "data")
+                .with("initial-state", initialState)
+                .with(
+                        "new-until",
+                        initialState.equals("new")
+                                ? quoted(Instant.now()
+                                        .plus(FIRST_START_WITHIN)
+                                        .truncatedTo(ChronoUnit.SECONDS)
+                                        .toString())
+                                : null);
         Mapping tls = Mapping.of("client", new Inline(keyPair(clientKeyPairName).with("ca", "tls/client-ca.pem")))
                 .with("raft", new Inline(keyPair(raftKeyPairName).with("ca", "../tls/raft-ca.pem")));
         Mapping bootstrap = Mapping.of("server-trust", "../tls/ca.pem");

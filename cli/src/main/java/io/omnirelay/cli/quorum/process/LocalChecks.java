@@ -120,13 +120,7 @@ public final class LocalChecks {
         if (node.settings().isEmpty()) {
             return;
         }
-        // Check the setting node.initial-state only for a running node that has data, and not if `quorum up` overrides
-        // the setting on the command line.
-        boolean checkInitialState = node.process() != null
-                && new NodeMarks(layout).hasData(node.node())
-                && NodeProcess.arguments(node.process()).stream()
-                        .noneMatch(argument -> argument.startsWith("node.initial-state="));
-        findings.addAll(Settings.check(node.node(), node.settings(), checkInitialState));
+        findings.addAll(Settings.check(node.node(), node.settings()));
         if (node.process() != null) {
             findings.addAll(
                     MachineProbe.probeProcess(node.node(), node.process().pid(), node.settings()));
