@@ -11,8 +11,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Refuses empty values in commands that change something. An unset shell variable produces such a value, and the API
- * reads an empty selector or limit as "all". Only the exceptions are listed, so new commands and options are covered.
+ * Refuses empty values. An unset shell variable produces such a value, and the API reads an empty selector or limit as
+ * "all". For commands that change something, only the exceptions are listed, so new commands and options are covered.
  */
 final class EmptyValues {
     /** The last words of the commands that only read the registry. There, an empty filter means no filter. */
@@ -21,6 +21,10 @@ final class EmptyValues {
                     + " resolve show simulate stats status summary sync token tokens top validate verify version watch"
                     + " who whoami")
             .split(" "));
+
+    /** The options that say who asks, or what is written. They are no filters, so reading commands check them too. */
+    private static final Set<String> NEVER_EMPTY =
+            Set.of("--context", "--data", "--principal", "--only", "--file", "--out");
 
     /** The arguments that may be empty in every command. COMMAND is a wrapped program with its own arguments. */
     private static final Set<String> ALWAYS_ALLOWED = Set.of(
@@ -92,7 +96,7 @@ final class EmptyValues {
     static void check(ParseResult parseResult) {
         List<CommandLine> path = parseResult.asCommandLineList();
         CommandSpec command = path.getLast().getCommandSpec();
-        if (!changesSomething(command) || path.getLast().isUsageHelpRequested()) {
+        if (path.getLast().isUsageHelpRequested()) {
             return;
         }
         for (CommandLine level : path) {
@@ -115,12 +119,17 @@ final class EmptyValues {
     }
 
     private static boolean mayBeEmpty(ArgSpec argument, CommandSpec command) {
+        if (!changesSomething(command)) {
+            return !NEVER_EMPTY.contains(name(argument)) && !name(argument).equals("PRINCIPAL");
+        }
         String path = command.qualifiedName()
                 .substring(command.root().name().length())
                 .strip();
+        // An update that is derived from put has the same options.
+        String putPath = ALLOWED.containsKey(path) ? path : path.replaceFirst(" update$", " put");
         boolean isCommon = argument instanceof OptionSpec option && CommonOptions.isCommon(option);
         return ALWAYS_ALLOWED.contains(name(argument))
-                || ALLOWED.getOrDefault(path, Set.of()).contains(name(argument))
+                || ALLOWED.getOrDefault(putPath, Set.of()).contains(name(argument))
                 || (WITHOUT_TARGET.contains(path) && !isCommon);
     }
 

@@ -77,6 +77,9 @@ public record ClientContext(
      * @throws RegistryException INVALID_REQUEST if it cannot be read, is malformed or has an unknown key
      */
     public static ClientContext load(Path path) {
+        if (path.toString().isBlank()) {
+            throw ClientErrors.emptyContextPath();
+        }
         Path file = Files.isDirectory(path) ? path.resolve("client.yaml") : path;
         String text;
         try {

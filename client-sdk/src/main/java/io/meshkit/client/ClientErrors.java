@@ -324,4 +324,11 @@ final class ClientErrors {
                         + (cause == null ? "" : ": " + cause.detail().getMessage()),
                 CHECK_QUORUM);
     }
+
+    static RegistryException emptyContextPath() {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the path of the context is empty",
+                "Specify a client.yaml or its directory. If the path comes from a variable, check that it is set.");
+    }
 }

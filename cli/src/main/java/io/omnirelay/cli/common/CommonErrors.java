@@ -135,4 +135,11 @@ final class CommonErrors {
                         + (resumeOption.isEmpty() ? "," : " with " + resumeOption + ", and")
                         + " with a longer --timeout if needed.");
     }
+
+    static RegistryException emptyVariable(String name) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the environment variable " + name + " is empty",
+                "Set it to a path. To use the default instead, run: unset " + name);
+    }
 }

@@ -38,13 +38,22 @@ public record ContextResolver(Path clientYaml, Source source) {
      * @param nameOrPath the option's value, if any: a context name, a client.yaml or its directory
      */
     public static ContextResolver resolve(@Nullable String nameOrPath, Streams streams) {
-        if (nameOrPath != null && !nameOrPath.isEmpty()) {
+        if (nameOrPath != null) {
             return new ContextResolver(resolveClientYaml(nameOrPath, streams), Source.OPTION);
         }
-        String variable = streams.environment().getOrDefault(VARIABLE, "");
-        return variable.isEmpty()
+        String variable = variable(VARIABLE, streams);
+        return variable == null
                 ? lastUsedOrDefault(streams)
                 : new ContextResolver(resolveClientYaml(variable, streams), Source.ENVIRONMENT);
+    }
+
+    /** An empty value comes from an unset variable in a script. The default would often be the administrator. */
+    private static @Nullable String variable(String name, Streams streams) {
+        String value = streams.environment().get(name);
+        if (value != null && value.isBlank()) {
+            throw CommonErrors.emptyVariable(name);
+        }
+        return value;
     }
 
     /** Resolves the context when neither an option nor the environment selects one. */
@@ -58,6 +67,7 @@ public record ContextResolver(Path clientYaml, Source source) {
     }
 
     public static ContextResolver byDefault(Streams streams) {
+        var unused = variable("OMNIRELAY_STATE_DIR", streams);
         return new ContextResolver(
                 StateDirectory.of(streams.environment()).defaultQuorum().resolve(FILE), Source.DEFAULT);
     }

@@ -27,8 +27,14 @@ final class ContextFile {
         if (optionValue != null) {
             return resolveFile(optionValue);
         }
-        String contextVariable = environment.getOrDefault("OMNIRELAY_CONTEXT", "");
-        if (!contextVariable.isEmpty()) {
+        String contextVariable = environment.get("OMNIRELAY_CONTEXT");
+        if (contextVariable != null) {
+            if (contextVariable.isBlank()) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "the environment variable OMNIRELAY_CONTEXT is empty",
+                        "Set it to a path, or unset it.");
+            }
             return resolveFile(Path.of(contextVariable));
         }
         Path stateDirectory = StateLocation.find(environment);
