@@ -5,11 +5,12 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /** The errors for files of records, config documents, and exports of Consul and etcd. */
-final class ImportFileErrors {
+public final class ImportFileErrors {
     private ImportFileErrors() {}
 
     static RegistryException truncatedExport(String file) {
@@ -112,5 +113,12 @@ final class ImportFileErrors {
                 file + " has keys that cannot be imported (" + problems.size() + "):\n  "
                         + String.join("\n  ", problems.subList(0, Math.min(problems.size(), shownMax))),
                 "Nothing was sent. Select other keys with --prefix, or skip these with --skip-invalid.");
+    }
+
+    public static RegistryException replacesFullExport(Path file) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                file + " was not replaced, because it is a full export and the new one lacks records",
+                "Specify another file, or delete this one first.");
     }
 }

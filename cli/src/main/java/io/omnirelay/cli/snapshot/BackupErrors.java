@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The errors of reading backups and of selecting the revision to restore. */
-final class BackupErrors {
+public final class BackupErrors {
     private BackupErrors() {}
 
     // Reading
@@ -103,5 +103,59 @@ final class BackupErrors {
                 "no backup covers " + Names.format(time) + ": the backups begin after that time, or have a gap there",
                 "They hold " + folder.describeRestorable()
                         + ". To see their times, use: omnirelay mesh backup list DIR");
+    }
+
+    public static RegistryException tokensNotReadable() {
+        return RegistryException.of(
+                ErrorCode.FORBIDDEN,
+                "no backup was saved, because this credential may not read the hashes of tokens, and a recovery without them invalidates every token",
+                "Use a credential with mesh.admin, or add --without-tokens.");
+    }
+
+    public static RegistryException losesTokens(Path target) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                "no backup was saved, because " + target
+                        + " holds a backup with tokens, which one without them must not replace",
+                "Specify another file or directory.");
+    }
+
+    public static RegistryException ofAnotherQuorum(Path file) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                file + " was not replaced, because it is a backup of another quorum",
+                "Specify another file, or delete this one first.");
+    }
+
+    public static RegistryException lacksTokens(BackupFile file) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                file.name() + " has no hashes of tokens, so a recovery from it invalidates every token",
+                "Save backups with a credential that has mesh.admin. If that is intended, add --without-tokens.");
+    }
+
+    static RegistryException noBackupSince(Timestamp time, BackupFile newest) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "nothing was restored, because the newest backup is from "
+                        + Names.format(newest.header().getTime()) + ", and lacks the changes from then until "
+                        + Names.format(time),
+                "Add them with `omnirelay mesh backup save DIR`, and repeat the command. To go back further instead, specify --revision "
+                        + newest.revision() + ".");
+    }
+
+    public static RegistryException newestNotRestorable(RestorePoint older) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "nothing was restored, because the newest backup cannot be used",
+                "To restore the older one from " + Names.format(older.time()) + ", specify --revision "
+                        + older.revision() + ".");
+    }
+
+    public static RegistryException formerFileExists(Path file) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                "nothing was restored, because " + file + " already exists",
+                "Specify a new file with --former.");
     }
 }

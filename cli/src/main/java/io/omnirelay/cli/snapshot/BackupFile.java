@@ -158,6 +158,11 @@ public final class BackupFile {
     }
 
     /** Returns the trailer of an intact file, with its numbers of records and entries. */
+    /** Returns true if it has the hashes of tokens, or the key that is saved with them. */
+    public boolean hasTokens() {
+        return scan().hasTokens;
+    }
+
     public BackupEnd end() {
         return scan().end;
     }
@@ -220,11 +225,22 @@ public final class BackupFile {
         ByteString lastHash = ByteString.EMPTY;
         OptionalLong revisionBeforeFirstRestore = OptionalLong.empty();
         long lastRestoreRevision;
+        boolean hasTokens;
         /** The revision of the last entry that was read. */
         private long previousRevision;
 
         Scan(long historyAfter) {
             previousRevision = historyAfter;
+        }
+
+        @Override
+        public void credential(CredentialHash hash) {
+            hasTokens = true;
+        }
+
+        @Override
+        public void renewalKey(ByteString key) {
+            hasTokens = true;
         }
 
         @Override

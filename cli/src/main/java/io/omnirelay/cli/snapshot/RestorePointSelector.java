@@ -59,8 +59,7 @@ public final class RestorePointSelector {
         }
         List<BackupFile> files = history.files();
         files.subList(files.indexOf(newest.get()) + 1, files.size())
-                .forEach(skippedFile ->
-                        notes.accept("warning: " + describeProblem(skippedFile) + "; an earlier backup is used"));
+                .forEach(skippedFile -> notes.accept("warning: " + describeProblem(skippedFile)));
         if (histories.size() > 1) {
             notes.accept("note: using backup history " + history.id() + ", one of " + histories.size()
                     + " in the directory; omnirelay mesh backup list shows them, and --history chooses another");
@@ -88,8 +87,9 @@ public final class RestorePointSelector {
     }
 
     /**
-     * Returns the revision that was current at that time, found in the first backup saved afterwards. If the preferred
-     * quorum has no later backup, returns the newest point.
+     * Returns the revision that was current at that time, found in the first backup saved afterwards.
+     *
+     * @throws RegistryException if the preferred quorum has no later backup, or none covers the time
      */
     public RestorePoint pointAt(Timestamp time) {
         String preferredClusterId = histories.getFirst().clusterId();
@@ -102,7 +102,7 @@ public final class RestorePointSelector {
                 .toList();
         if (laterBackups.stream()
                 .noneMatch(backup -> backup.history().clusterId().equals(preferredClusterId))) {
-            return newest();
+            throw BackupErrors.noBackupSince(time, histories.getFirst().newest());
         }
         for (Candidate candidate : laterBackups) {
             Optional<RestorePoint> point = candidate.pointAt(time);

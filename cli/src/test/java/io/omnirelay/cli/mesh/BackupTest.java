@@ -455,10 +455,12 @@ class BackupTest {
                     - document.a: 1
                     - document.b.d: 3
                 """;
-        Cli.Result differs = cli.run("mesh", "diff", "-f", file.toString());
+        Cli.Result differs = cli.run("mesh", "diff", "--override", "operator", "-f", file.toString());
         assertThat(differs.out()).startsWith(changes);
         assertThat(differs.exitCode()).isEqualTo(1);
-        assertThat(cli.run("mesh", "apply", "-f", file.toString()).out()).startsWith(changes);
+        assertThat(cli.run("mesh", "apply", "--override", "operator", "-f", file.toString())
+                        .out())
+                .startsWith(changes);
         assertThat(cli.run("mesh", "diff", "-f", file.toString()).exitCode()).isZero();
     }
 

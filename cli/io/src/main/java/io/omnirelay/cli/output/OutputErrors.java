@@ -71,4 +71,11 @@ final class OutputErrors {
     private static String toWords(String camelCaseName) {
         return camelCaseName.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
     }
+
+    static RegistryException otherKind(Path file, String description) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                file + " was not replaced, because it is " + description,
+                "Specify another file, or delete this one first.");
+    }
 }

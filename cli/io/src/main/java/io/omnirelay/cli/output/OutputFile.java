@@ -26,12 +26,13 @@ public final class OutputFile {
     private OutputFile() {}
 
     /**
-     * Writes or replaces a file. An existing file keeps its permissions.
+     * Writes or replaces a file. A new file is private, and an existing one keeps its permissions.
      *
      * @param content prints the content; if it throws, the file is unchanged
-     * @throws RegistryException INVALID_REQUEST if the file cannot be written
+     * @throws RegistryException INVALID_REQUEST if the file cannot be written, or ALREADY_EXISTS if it is of another kind
      */
-    public static void write(Path file, Consumer<PrintStream> content) {
+    public static void write(Path file, FileKind kind, Consumer<PrintStream> content) {
+        kind.requireMayReplace(file);
         try {
             Path target = SafeLinks.resolve(file);
             if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -43,7 +44,7 @@ public final class OutputFile {
             }
             Optional<Permissions> oldPermissions = permissions(target);
             try (PendingFile pendingFile = PendingFile.forTarget(target)) {
-                pendingFile.write(oldPermissions.isPresent() ? Access.OWNER_ONLY : Access.DEFAULT, content);
+                pendingFile.write(Access.OWNER_ONLY, content);
                 if (oldPermissions.isPresent()) {
                     pendingFile.setPermissions(oldPermissions.get());
                 }
@@ -52,6 +53,11 @@ public final class OutputFile {
         } catch (IOException e) {
             throw writeError(file.toString(), e);
         }
+    }
+
+    /** Writes a file that is of none of the kinds, and so replaces none of them. */
+    public static void write(Path file, Consumer<PrintStream> content) {
+        write(file, FileKind.OTHER, content);
     }
 
     /** Returns the error for a file that could not be replaced. */

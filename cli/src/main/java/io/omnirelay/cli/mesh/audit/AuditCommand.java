@@ -19,6 +19,7 @@ import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.ops.audit.AuditVerification;
 import io.omnirelay.cli.ops.audit.AuditWalk;
 import io.omnirelay.cli.output.Details;
+import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.OutputFile;
@@ -216,7 +217,7 @@ public final class AuditCommand {
                 writeJsonLines(walk, first, last, period, mesh.streams().out());
                 return 0;
             }
-            OutputFile.write(file, out -> writeJsonLines(walk, first, last, period, out));
+            OutputFile.write(file, FileKind.AUDIT_EXPORT, out -> writeJsonLines(walk, first, last, period, out));
         }
         return 0;
     }

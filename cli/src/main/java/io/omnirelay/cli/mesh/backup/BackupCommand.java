@@ -10,12 +10,14 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.backup.BackupSaver;
+import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupCheck;
+import io.omnirelay.cli.snapshot.BackupErrors;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
 import io.omnirelay.cli.snapshot.RestorePointSelector;
@@ -54,6 +56,8 @@ public final class BackupCommand {
 
     /** A backup that is dated further ahead than this was saved with a wrong clock, so its age is unknown. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
+
+    private static final String ACCEPT_HELP = "Accept a backup that was saved without the hashes of tokens.";
 
     @ParentCommand
     MeshCommand mesh;
@@ -100,7 +104,12 @@ public final class BackupCommand {
                             names = "--bytes-per-second",
                             paramLabel = "N",
                             description = "Read rate limit, before compression. Default: no limit.")
-                    long bytesPerSecond) {
+                    long bytesPerSecond,
+            @Option(
+                            names = "--without-tokens",
+                            description =
+                                    "Omit the hashes of tokens, which only mesh.admin may read. After a recovery, tokens must be issued again.")
+                    boolean withoutTokens) {
         Duration age = fullEvery == null ? Duration.ofDays(7) : OptionValues.duration("--full-every", fullEvery);
         Duration retention = keep == null ? null : OptionValues.duration("--keep", keep);
         Path target = Path.of(name);
@@ -127,14 +136,14 @@ public final class BackupCommand {
         try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)
                         .requiringSupportedQuorum();
                 TokenRenewal _ = new TokenRenewal(session.client())) {
-            BackupSaver saver = new BackupSaver(session, mesh.streams(), bytesPerSecond);
+            BackupSaver saver = new BackupSaver(session, mesh.streams(), bytesPerSecond, !withoutTokens);
             // Standard output must contain only the backup, so no summary is printed.
             if (isStandardOutput || (target.equals(Path.of("/dev/stdout")) && !streams.outTerminal())) {
                 saveToStandardOutput(saver, streams.out());
                 return 0;
             }
             if (OutputFile.isStream(target)) {
-                OutputFile.write(target, saver::toStream);
+                OutputFile.write(target, FileKind.BACKUP, saver::toStream);
                 return 0;
             }
             if (isNewDirectory) {
@@ -241,7 +250,8 @@ public final class BackupCommand {
                             paramLabel = "DURATION",
                             description = "Maximum age of the newest backup. Default: 1d.")
                     @Nullable
-                    String maxAge) {
+                    String maxAge,
+            @Option(names = "--without-tokens", description = ACCEPT_HELP) boolean withoutTokens) {
         Duration limit = maxAge == null ? Duration.ofDays(1) : OptionValues.duration("--max-age", maxAge);
         try (BackupFolder folder = open(source)) {
             folder.readErrors().forEach(problem -> warn(problem.detail().getMessage()));
@@ -254,6 +264,7 @@ public final class BackupCommand {
                         RestorePointSelector.describeProblem(newestBackup),
                         "Save a new backup. The other backups hold " + folder.describeRestorable() + ".");
             }
+            requireTokens(newestBackup, withoutTokens);
             Duration age = Duration.between(newestBackup.time(), Instant.now());
             printAge(newestBackup, Math.max(0, age.toSeconds()));
             boolean isInFuture = age.plus(CLOCK_SKEW_MAX).isNegative();
@@ -285,7 +296,9 @@ public final class BackupCommand {
             exitCodeListHeading = "Exit codes:%n",
             exitCodeList = {"0:Verification succeeded.", "1:A file is damaged, or the newest backup cannot be restored."
             })
-    int verify(@Parameters(paramLabel = "FILE|DIR") Path source) {
+    int verify(
+            @Parameters(paramLabel = "FILE|DIR") Path source,
+            @Option(names = "--without-tokens", description = ACCEPT_HELP) boolean withoutTokens) {
         try (BackupFolder folder = open(source)) {
             List<BackupCheck> checks = BackupCheck.verify(folder);
             checks.forEach(check -> BackupView.print(check, mesh.global().format(), mesh.streams()));
@@ -294,7 +307,18 @@ public final class BackupCommand {
                             .err()
                             .println("error: "
                                     + Visible.escapeLine(problem.detail().getMessage())));
-            return folder.readErrors().isEmpty() && checks.stream().noneMatch(BackupCheck::isFailure) ? 0 : 1;
+            if (!folder.readErrors().isEmpty() || checks.stream().anyMatch(BackupCheck::isFailure)) {
+                return 1;
+            }
+            requireTokens(folder.histories().getFirst().newest(), withoutTokens);
+            return 0;
+        }
+    }
+
+    /** The first format had no place for tokens. */
+    private static void requireTokens(BackupFile newest, boolean withoutTokens) {
+        if (!withoutTokens && newest.hasCurrentFormat() && !newest.hasTokens()) {
+            throw BackupErrors.lacksTokens(newest);
         }
     }
 

@@ -20,12 +20,14 @@ import io.omnirelay.cli.ops.backup.AccessChanges;
 import io.omnirelay.cli.ops.backup.BackupRestorer;
 import io.omnirelay.cli.ops.backup.BackupSaver;
 import io.omnirelay.cli.ops.backup.RecordScan;
+import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupErrors;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
 import io.omnirelay.cli.snapshot.RestorePoint;
@@ -159,6 +161,11 @@ public final class BackupRestoreCommand implements Callable<Integer> {
             RestorePoint point = time != null
                     ? selector.pointAt(session.clock().parsePastTime("--time", time))
                     : revision != null ? selector.pointAt(revision) : selector.newest();
+            if (time == null
+                    && revision == null
+                    && !point.file().equals(point.history().newest())) {
+                throw BackupErrors.newestNotRestorable(point);
+            }
             point.verifyDigest();
             restore(session, point);
         }
@@ -264,14 +271,22 @@ public final class BackupRestoreCommand implements Callable<Integer> {
 
     private void saveCurrentRecords(Session session) {
         Path file = safetyBackupFile;
+        // It may be the only copy from before an earlier attempt.
+        if (file != null && FileKind.of(file) == FileKind.BACKUP) {
+            throw BackupErrors.formerFileExists(file);
+        }
         // Two restores within a second must not share a file.
         for (long seconds = session.clock().nowMs() / 1000; file == null; seconds++) {
             Path candidate = Path.of("before-restore-" + seconds + ".backup");
             file = Files.exists(candidate) ? null : candidate;
         }
-        BackupSaver saver = new BackupSaver(session, parent.mesh.streams(), NO_RATE_LIMIT);
+        BackupSaver saver = new BackupSaver(
+                session,
+                parent.mesh.streams(),
+                NO_RATE_LIMIT,
+                session.rights().mayCallForAllRecords(SnapshotServiceGrpc.getListCredentialHashesMethod()));
         if (OutputFile.isStream(file)) {
-            OutputFile.write(file, saver::toStream);
+            OutputFile.write(file, FileKind.BACKUP, saver::toStream);
         } else {
             saver.toFile(file);
         }

@@ -10,23 +10,30 @@ import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.CallerRights;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.VisibleReads;
+import io.omnirelay.cli.file.ImportFileErrors;
 import io.omnirelay.cli.file.MeshFile;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.imports.RecordClient;
 import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.StreamedDocument;
 import io.omnirelay.cli.output.Streams;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,14 +51,17 @@ import picocli.CommandLine.ParentCommand;
             "The file has only the fields that an import can set: no revisions and no history. Leases,",
             "leaderships, workers, rebalance plans, tokens, certificates and approvals are omitted, as are",
             "the permissions that each quorum grants at its first start. Each kind is read at a single",
-            "revision, which can differ between kinds. If you may read only some records, the file has",
-            "those, and says so with the key limited.",
+            "revision, which can differ between kinds. With --only, or if you may read only some records, the",
+            "file says so with the key limited, and does not replace a full export.",
             "",
             "To export from a member that has no majority: --node NODE --consistency local"
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class ExportCommand implements Callable<Integer> {
     private static final Duration PAGE_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
+
+    /** The key at the top level of YAML or of indented JSON. */
+    private static final Pattern LIMITED_LINE = Pattern.compile("(limited|  \"limited\"): true,?");
 
     @ParentCommand
     MeshCommand mesh;
@@ -75,8 +85,7 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--for-git",
             description =
                     "Export only what files own, for apply --set: no peers that have a lease or have left, no states such as"
-                            + " cordons, and no owners of shards. Bindings are exported only with --only, because an apply would"
-                            + " restore those that were revoked since.")
+                            + " cordons, and no owners of shards. Bindings are exported only with --only.")
     boolean forGit;
 
     private List<Region> regions = List.of();
@@ -91,7 +100,6 @@ public final class ExportCommand implements Callable<Integer> {
         // An export of an invalidated region must not continue at the primary.
         try (Session session = Session.ofOneRegion(mesh.global(), streams, PAGE_TIMEOUT_DEFAULT)
                 .requiringSupportedQuorum()) {
-
             if (onlyKinds == null) {
                 skipUnreadable(session, kinds);
                 if (forGit && kinds.remove(RecordAdapters.BINDING) && hasBindingOfASet(session)) {
@@ -99,7 +107,7 @@ public final class ExportCommand implements Callable<Integer> {
                     streams.note("the bindings of sets are not exported; to export them, add --only bindings");
                 }
             } else {
-                isPartial = forGit;
+                isPartial = true;
             }
             if (kinds.contains(RecordAdapters.BINDING)) {
                 regions = Regions.list(session).getRegionsList();
@@ -113,7 +121,13 @@ public final class ExportCommand implements Callable<Integer> {
                 write(session, kinds, streams.out());
                 return 0;
             }
-            OutputFile.write(file, out -> write(session, kinds, out));
+            Path target = file;
+            OutputFile.write(target, FileKind.EXPORT, out -> {
+                write(session, kinds, out);
+                if ((isPartial || session.visible().wasLimited()) && isFullExport(target)) {
+                    throw ImportFileErrors.replacesFullExport(target);
+                }
+            });
         }
         return 0;
     }
@@ -141,6 +155,17 @@ public final class ExportCommand implements Callable<Integer> {
         document.finish();
         if (format != Format.JSON) {
             out.println(MeshFile.LAST_LINE);
+        }
+    }
+
+    private static boolean isFullExport(Path file) {
+        if (FileKind.of(file) != FileKind.EXPORT) {
+            return false;
+        }
+        try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+            return lines.noneMatch(LIMITED_LINE.asMatchPredicate());
+        } catch (IOException e) {
+            throw OutputFile.writeError(file.toString(), e);
         }
     }
 

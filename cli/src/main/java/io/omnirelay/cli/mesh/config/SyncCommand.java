@@ -11,10 +11,15 @@ import io.omnirelay.cli.ops.config.ConfigSync;
 import io.omnirelay.cli.ops.config.SyncedFile;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.files.PlatformFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -75,6 +80,14 @@ public final class SyncCommand implements Callable<Integer> {
                     "Overwrite the file instead of replacing it, so that its hard links and mounts see the change.")
     boolean inPlace;
 
+    @Option(
+            names = "--mode",
+            paramLabel = "OCTAL",
+            description =
+                    "The file's mode, such as 644 if a program of another user reads it. Default: that of the existing file, or 600.")
+    @Nullable
+    String mode;
+
     @Option(names = "--once", description = "Update the file once, and exit.")
     boolean once;
 
@@ -103,7 +116,11 @@ public final class SyncCommand implements Callable<Integer> {
         Streams streams = config.mesh.streams();
         Duration commandTimeout = OptionValues.duration("--exec-timeout", execTimeout);
         SyncedFile file = new SyncedFile(
-                outputFile, new SyncedFile.Commands(checkCommand, reloadCommand, commandTimeout), inPlace, streams);
+                outputFile,
+                new SyncedFile.Commands(checkCommand, reloadCommand, commandTimeout),
+                inPlace,
+                parseMode(target),
+                streams);
         try (Session session = config.mesh.sessionWithoutCheck()) {
             if (once) {
                 try (TokenRenewal _ = new TokenRenewal(session.client())) {
@@ -125,5 +142,19 @@ public final class SyncCommand implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    private @Nullable Set<PosixFilePermission> parseMode(Path target) {
+        if (mode == null) {
+            return null;
+        }
+        if (!mode.matches("0?[0-7]{3}") || !PlatformFiles.isPosix(target)) {
+            throw OptionValues.invalid("--mode", mode, "three octal digits such as 640, on a POSIX file system");
+        }
+        int bits = Integer.parseInt(mode, 8);
+        // The constants are in the order of the bits, from the highest.
+        return Stream.of(PosixFilePermission.values())
+                .filter(permission -> (bits & 0400 >> permission.ordinal()) != 0)
+                .collect(Collectors.toSet());
     }
 }

@@ -7,13 +7,16 @@ import io.meshkit.v1.CountAuditResponse;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.audit.AuditWalk;
 import io.omnirelay.cli.ops.backup.RegistryBackup.Start;
+import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.PendingFile;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupErrors;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
 import io.omnirelay.cli.snapshot.RestorePointSelector;
@@ -45,18 +48,25 @@ public final class BackupSaver {
     private final Streams streams;
     private final GetQuorumStatusResponse status;
     private final RegistryBackup backupStreamer;
+    private final boolean withTokens;
 
     /**
      * Creates a saver.
      *
      * @param bytesPerSecond the rate limit, measured before compression; 0 for none
+     * @param withTokens whether to save the hashes of tokens
+     * @throws RegistryException FORBIDDEN if the caller may not read those
      */
-    public BackupSaver(Session session, Streams streams, long bytesPerSecond) {
+    public BackupSaver(Session session, Streams streams, long bytesPerSecond, boolean withTokens) {
+        this.withTokens = withTokens;
         this.session = session;
         this.streams = streams;
         this.status =
                 session.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
-        this.backupStreamer = new RegistryBackup(session, streams, status.getClusterId(), bytesPerSecond);
+        this.backupStreamer = new RegistryBackup(session, streams, status.getClusterId(), bytesPerSecond, withTokens);
+        if (withTokens && !session.rights().mayCallForAllRecords(SnapshotServiceGrpc.getListCredentialHashesMethod())) {
+            throw BackupErrors.tokensNotReadable();
+        }
     }
 
     /** Writes a full backup to a stream. What has been sent cannot be taken back, so there is only one attempt. */
@@ -71,6 +81,10 @@ public final class BackupSaver {
     /** Writes a full backup, including all retained audit entries. */
     public BackupFile toFile(Path file) {
         Path target = OutputFile.resolveLinks(file);
+        FileKind.BACKUP.requireMayReplace(target);
+        if (FileKind.of(target) == FileKind.BACKUP) {
+            requireMayReplace(target);
+        }
         try (PendingFile pendingFile = PendingFile.forTarget(target)) {
             writeFull(pendingFile, file.toString(), Start.ofSingleBackup());
             publish(pendingFile, target);
@@ -87,6 +101,11 @@ public final class BackupSaver {
     public BackupFile toDirectory(Path directory, Duration fullBackupInterval) {
         BackupFolder folder = BackupFolder.scanDirectory(directory);
         folder.readErrors().forEach(problem -> warn(problem.detail().getMessage()));
+        if (!withTokens
+                && folder.histories().stream()
+                        .anyMatch(history -> history.newest().hasTokens())) {
+            throw BackupErrors.losesTokens(directory);
+        }
         String name = "the new backup in " + directory.toAbsolutePath();
         try (PendingFile pendingFile = new PendingFile(OutputFile.resolveLinks(directory), "backup")) {
             Path target =
@@ -95,6 +114,23 @@ public final class BackupSaver {
             return BackupFile.open(target);
         } catch (IOException e) {
             throw OutputFile.writeError(name, e);
+        }
+    }
+
+    /** Throws if the existing backup has something that the new one will lack. */
+    private void requireMayReplace(Path file) {
+        BackupFile existing;
+        try {
+            existing = BackupFile.open(file);
+        } catch (RegistryException e) {
+            // Nothing can be restored from it.
+            return;
+        }
+        if (!existing.header().getClusterId().equals(status.getClusterId())) {
+            throw BackupErrors.ofAnotherQuorum(file);
+        }
+        if (!withTokens && existing.hasTokens()) {
+            throw BackupErrors.losesTokens(file);
         }
     }
 

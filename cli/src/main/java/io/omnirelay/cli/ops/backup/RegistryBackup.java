@@ -38,7 +38,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Reads the registry's data over RPCs and writes it in the backup format. A full backup has all records at one revision
  * and the entries of the hash-chained audit log; an incremental one has only the audit entries since the previous
- * backup. Both include the hashes of tokens if the caller may read them, so that tokens stay valid after a recovery.
+ * backup. Both can include the hashes of tokens, so that tokens stay valid after a recovery.
  *
  * <p>The watch that reads the records is flow-controlled, so it sends no faster than the backup is written. Not
  * thread-safe.
@@ -52,10 +52,10 @@ final class RegistryBackup {
     private final PrintStream err;
     private final String clusterId;
     private final long bytesPerSecond;
+    private final boolean withTokens;
     private final long startNanos = System.nanoTime();
     private long totalBytes;
     private long recordCount;
-    private boolean canReadTokenHashes = true;
 
     /**
      * Where a backup starts.
@@ -96,7 +96,8 @@ final class RegistryBackup {
      *
      * @param bytesPerSecond the rate limit, measured before compression; 0 for none
      */
-    RegistryBackup(Session session, Streams streams, String clusterId, long bytesPerSecond) {
+    RegistryBackup(Session session, Streams streams, String clusterId, long bytesPerSecond, boolean withTokens) {
+        this.withTokens = withTokens;
         this.session = session;
         this.auditReader = new AuditWalk(session);
         this.scan = new RecordScan(session, session.settings().node());
@@ -212,7 +213,7 @@ final class RegistryBackup {
     }
 
     private void writeHashesAndAudit(BackupWriter writer, PrintStream out, BackupHeader header) throws IOException {
-        if (canReadTokenHashes) {
+        if (withTokens) {
             writeTokenHashes(writer);
         }
         long[] entries = {0};
@@ -228,20 +229,9 @@ final class RegistryBackup {
     private void writeTokenHashes(BackupWriter writer) throws IOException {
         String key = "";
         do {
-            ListCredentialHashesResponse page;
-            try {
-                page = session.call(
-                        SnapshotServiceGrpc.getListCredentialHashesMethod(),
-                        ListCredentialHashesRequest.newBuilder()
-                                .setAfterKey(key)
-                                .build());
-            } catch (RegistryException e) {
-                if (e.code() != ErrorCode.FORBIDDEN) {
-                    throw e;
-                }
-                warnTokenHashesOmitted("reading them needs mesh.admin");
-                return;
-            }
+            ListCredentialHashesResponse page = session.call(
+                    SnapshotServiceGrpc.getListCredentialHashesMethod(),
+                    ListCredentialHashesRequest.newBuilder().setAfterKey(key).build());
             if (!page.getRenewalKey().isEmpty()) {
                 // With this key, a recovered quorum recognizes the certificates that this quorum has renewed.
                 writer.addRenewalKey(page.getRenewalKey());
@@ -251,15 +241,6 @@ final class RegistryBackup {
             }
             key = page.getNextKey();
         } while (!key.isEmpty());
-    }
-
-    private void warnTokenHashesOmitted(String reason) {
-        if (canReadTokenHashes) {
-            progress.clear();
-            err.println("warning: the backup has no hashes of tokens, because " + reason
-                    + ". After a recovery from it, tokens must be issued again.");
-        }
-        canReadTokenHashes = false;
     }
 
     private interface Step {

@@ -6,6 +6,7 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.ops.ShellCommand;
+import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.PendingFile;
@@ -26,10 +27,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,7 @@ public final class SyncedFile {
     private final Path file;
     private final Commands commands;
     private final boolean inPlace;
+    private final @Nullable Set<PosixFilePermission> mode;
     private final Streams streams;
 
     /** The file's last known permissions, so that a deleted file is recreated with the same mode and owner. */
@@ -57,8 +61,13 @@ public final class SyncedFile {
 
     private boolean isReloadDue;
 
-    /** @param inPlace whether to overwrite the file even if it could be replaced atomically */
-    public SyncedFile(Path file, Commands commands, boolean inPlace, Streams streams) {
+    /**
+     * @param inPlace whether to overwrite the file even if it could be replaced atomically
+     * @param mode null to keep the mode of an existing file, and make a new one private
+     */
+    public SyncedFile(
+            Path file, Commands commands, boolean inPlace, @Nullable Set<PosixFilePermission> mode, Streams streams) {
+        this.mode = mode;
         this.file = file;
         this.commands = commands;
         this.inPlace = inPlace;
@@ -99,8 +108,10 @@ public final class SyncedFile {
         try {
             Optional<Permissions> currentPermissions = OutputFile.permissions(target);
             if (currentPermissions.isPresent()) {
+                FileKind.of(content).requireMayReplace(target);
                 permissions = currentPermissions.get();
                 if (hasContent(target, content)) {
+                    applyMode(target);
                     return false;
                 }
             }
@@ -168,12 +179,12 @@ public final class SyncedFile {
                 ? new PendingFile(TemporaryFile.systemDirectory(), String.valueOf(target.getFileName()))
                 : PendingFile.forTarget(target)) {
             Permissions oldPermissions = permissions;
-            Path candidate = pendingFile.write(
-                    oldPermissions == null ? Access.DEFAULT : Access.OWNER_ONLY, out -> out.writeBytes(content));
+            Path candidate = pendingFile.write(Access.OWNER_ONLY, out -> out.writeBytes(content));
             boolean overwritesInPlace = isOnlyFileWritable || (exists && inPlace);
             if (oldPermissions != null && !overwritesInPlace) {
                 pendingFile.setPermissions(oldPermissions);
             }
+            applyMode(candidate);
             String check = commands.check();
             if (check != null) {
                 run(
@@ -187,11 +198,18 @@ public final class SyncedFile {
                 createReloadMarker(target);
             }
             if (overwritesInPlace) {
+                applyMode(target);
                 overwrite(target, content);
             } else {
                 rename(pendingFile, target, content, exists);
             }
             isReloadDue = true;
+        }
+    }
+
+    private void applyMode(Path path) throws IOException {
+        if (mode != null && !mode.equals(Files.getPosixFilePermissions(path))) {
+            Files.setPosixFilePermissions(path, mode);
         }
     }
 
