@@ -32,7 +32,7 @@ class ApplyOwnershipTest extends ApplyFixture {
         mesh("shards delete n s --yes");
         mesh("peers delete gone --yes");
 
-        Cli.Result applied = piped("apply", export);
+        Cli.Result applied = piped("apply --override operator", export);
 
         assertThat(applied.out()).startsWith("""
                 + shard n/s
@@ -46,7 +46,7 @@ class ApplyOwnershipTest extends ApplyFixture {
         assertThat(diff.exitCode()).isEqualTo(1);
         assertThat(diff.out()).contains("\"kept\"", "\"owner\": \"process\"", "ownerNodeId");
 
-        assertThat(piped("apply --override process", export).out()).contains("1 created, 2 changed");
+        assertThat(piped("apply --override operator,process", export).out()).contains("1 created, 2 changed");
         assertThat(mesh("export")).isEqualTo(export);
     }
 
@@ -86,7 +86,7 @@ class ApplyOwnershipTest extends ApplyFixture {
     }
 
     @Test
-    void cordon_isKeptByASet_andLiftedByAPlainApplyWithAWarning() {
+    void cordon_isKeptByASet_andByAPlainApply() {
         String records = "peers: [{id: p, adminState: active}]";
         piped("apply --set a", records);
         mesh("peers cordon p");
@@ -97,7 +97,10 @@ class ApplyOwnershipTest extends ApplyFixture {
         assertThat(piped("diff --set a --override operator", records).exitCode())
                 .isEqualTo(1);
 
-        assertThat(piped("apply", records).err()).contains("warning: the file undoes an operator's action on peer p");
+        assertThat(piped("apply", records).out()).contains("adminState: \"cordoned\" is kept");
+        assertThat(mesh("export")).contains("adminState: cordoned");
+
+        piped("apply --override operator", records);
         assertThat(mesh("export")).contains("adminState: active", "meshkit.io/set");
         assertThat(piped("apply", records.replace("active", "cordoned")).err()).isEmpty();
     }

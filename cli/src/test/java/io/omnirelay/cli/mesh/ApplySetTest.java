@@ -131,16 +131,18 @@ class ApplySetTest extends ApplyFixture {
     }
 
     @Test
-    void bindings_stayOutOfGit_unlessAskedFor_andRevokingOneOfASetWarns() {
+    void bindings_stayOutOfGit_unlessAskedFor_andARevokedOneStaysRevoked() {
         piped(
                 PRUNE,
                 "bindings: [{id: b, principal: carol, role: mesh.operate}, {id: c, principal: carol, role: mesh.read}]");
 
         assertThat(mesh("export --for-git")).doesNotContain("carol");
         assertThat(mesh("export --for-git --only bindings")).contains("carol");
-        assertThat(cli.run("mesh", "access", "bindings", "delete", "b", "--yes").err())
-                .contains("b belongs to the set a");
-        assertThat(cli.run("mesh", "access", "end", "carol", "--yes").err()).contains("c belongs to the set a");
+        mesh("access bindings delete b --yes");
+        Cli.Result again = piped(PRUNE, "bindings: [{id: b, principal: carol, role: mesh.operate}]");
+        assertThat(again.exitCode()).isEqualTo(6);
+        assertThat(again.out()).contains("binding b", "it was deleted by ops");
+        assertThat(mesh("export")).doesNotContain("mesh.operate");
     }
 
     @Test

@@ -105,7 +105,8 @@ class FailoverPolicyCommandTest {
 
         Cli.Result result = cli.run("mesh", "apply", "-f", file.toString());
 
-        assertThat(result.out() + result.err()).contains("cannot go from PASSIVE to ACTIVE");
+        assertThat(result.out() + result.err())
+                .contains("is kept, because the operator owns it", "would undo a later decision");
         assertThat(cli.ok("mesh", "export")).doesNotContain("ready: true");
     }
 
@@ -114,7 +115,7 @@ class FailoverPolicyCommandTest {
         Path file = Files.writeString(directory.resolve("before.yaml"), cli.ok("mesh", "export"));
         cli.ok("mesh clusters promote us --from eu --reason r --ticket t --yes".split(" "));
 
-        Cli.Result result = cli.run("mesh", "apply", "-f", file.toString());
+        Cli.Result result = cli.run("mesh", "apply", "-f", file.toString(), "--override", "operator");
 
         assertThat(result.exitCode()).as(result.err()).isEqualTo(6);
         assertThat(result.out()).contains("2 failed").doesNotContain("1 changed");

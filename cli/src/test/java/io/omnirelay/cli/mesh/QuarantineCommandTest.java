@@ -51,7 +51,7 @@ class QuarantineCommandTest {
         ok("mesh", "peers", "quarantine", "p", "--yes");
         ok("mesh", "export", "-o", file);
         ok("mesh", "peers", "unquarantine", "p");
-        ok("mesh", "import", "--upsert", file);
+        ok("mesh", "import", "--upsert", "--override", "operator", file);
         assertThat(ok("mesh", "peers", "list")).contains("quarantined");
 
         ok("mesh", "peers", "unquarantine", "p");
@@ -65,7 +65,7 @@ class QuarantineCommandTest {
         ok("mesh", "export", "-o", file);
         ok("mesh", "peers", "update", "p", "--zone", "elsewhere");
         ok("mesh", "peers", "quarantine", "p", "--yes");
-        ok("mesh", "import", "--upsert", file);
+        ok("mesh", "import", "--upsert", "--override", "operator", file);
         assertThat(ok("mesh", "peers", "list")).contains("quarantined").doesNotContain("elsewhere");
     }
 }

@@ -17,8 +17,9 @@ import picocli.CommandLine.ParentCommand;
         description = "Updates the registry to match the records in files, and shows the changes.",
         footer = {
             "",
-            "Peers that have a lease and the owners of held shards belong to processes, and are kept. With --set,",
-            "the states that operators set, such as cordons, are kept too. Kept differences are marked with !.",
+            "Peers that have a lease and the owners of held shards belong to processes, and are kept, as are the",
+            "states that operators have set, such as cordons. Kept differences are marked with !.",
+            "A record is refused if the file would undo a later change to it, such as the revocation of a binding.",
             "Records that are not in the files are unchanged, unless --prune removes them."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.

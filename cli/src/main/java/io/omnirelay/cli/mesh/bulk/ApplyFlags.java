@@ -25,8 +25,9 @@ final class ApplyFlags {
             names = "--override",
             split = ",",
             paramLabel = "OWNER",
-            description = "Also replace what these own: operator (states, such as a cordon), process (peers with a"
-                    + " lease, held shards), set (records of another set).")
+            description =
+                    "Also replace what these own: operator (states such as a cordon, and changes since the file was written), process (peers with a"
+                            + " lease, held shards), set (records of another set).")
     List<String> overrides = List.of();
 
     ApplyOptions options() {

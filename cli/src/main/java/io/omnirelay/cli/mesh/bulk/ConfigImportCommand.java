@@ -82,12 +82,7 @@ public final class ConfigImportCommand implements Callable<Integer> {
             throw OptionValues.invalid(
                     "--format", format, "yaml or properties, and only with --from consul-kv and without --into");
         }
-        return flags.run(
-                        config.mesh(),
-                        file,
-                        this::readRecords,
-                        mode.onExisting(),
-                        mode.dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES)
+        return flags.run(config.mesh(), file, this::readRecords, mode, Action.APPLY_AND_PRINT_CHANGES)
                 .exitCode();
     }
 

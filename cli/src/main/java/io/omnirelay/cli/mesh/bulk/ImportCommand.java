@@ -36,7 +36,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return flags.run(mesh, file, mode.onExisting(), mode.dryRun ? Action.PREVIEW_CHANGES : Action.APPLY)
+        return flags.run(mesh, file.describe(), () -> file.open(mesh.streams()), mode, Action.APPLY)
                 .exitCode();
     }
 }

@@ -88,18 +88,17 @@ final class ImportFlags {
             Supplier<Records> source,
             List<RecordAdapter> kinds,
             OnExisting onExisting,
+            boolean overridesOperator,
             @Nullable ApplyOptions apply) {}
 
-    ImportSummary run(MeshCommand mesh, RecordsFile file, OnExisting onExisting, Action action) {
-        return run(mesh, file.describe(), () -> file.open(mesh.streams()), onExisting, action);
-    }
-
-    ImportSummary run(MeshCommand mesh, String file, Supplier<Records> source, OnExisting onExisting, Action action) {
-        return run(mesh, new Job(file, source, RecordAdapters.ALL, onExisting, null), action);
+    ImportSummary run(MeshCommand mesh, String file, Supplier<Records> source, ImportMode mode, Action action) {
+        Job job = new Job(file, source, RecordAdapters.ALL, mode.onExisting(), mode.overridesOperator(), null);
+        return run(mesh, job, mode.dryRun ? Action.PREVIEW_CHANGES : action);
     }
 
     ImportSummary apply(MeshCommand mesh, RecordsFile file, ApplyOptions apply, Action action) {
-        Job job = new Job(file.describe(), () -> file.open(mesh.streams()), file.kinds(), OnExisting.UPDATE, apply);
+        Job job = new Job(
+                file.describe(), () -> file.open(mesh.streams()), file.kinds(), OnExisting.UPDATE, false, apply);
         return run(mesh, job, action);
     }
 
@@ -160,7 +159,6 @@ final class ImportFlags {
 
     private static Importer importer(
             Session session, RecordClient client, Job job, MutationOptions options, String id) {
-
         Set<String> balancedNamespaces = client.balancedNamespaces();
         ApplyOptions apply = job.apply();
         return new Importer(
@@ -168,7 +166,9 @@ final class ImportFlags {
                 options,
                 id,
                 job.onExisting(),
-                apply == null ? new WriteRules(balancedNamespaces) : new ApplyRules(apply, balancedNamespaces),
+                apply == null
+                        ? new WriteRules(balancedNamespaces, job.overridesOperator())
+                        : new ApplyRules(apply, balancedNamespaces),
                 session::requireEnforced);
     }
 

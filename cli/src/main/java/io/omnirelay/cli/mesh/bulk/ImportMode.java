@@ -1,7 +1,9 @@
 package io.omnirelay.cli.mesh.bulk;
 
+import io.omnirelay.cli.adapters.Owner;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.ops.imports.Importer.OnExisting;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
@@ -19,6 +21,20 @@ final class ImportMode {
             names = "--upsert",
             description = "Update existing records to match the file; fields that the file omits are cleared.")
     boolean upsert;
+
+    @Option(
+            names = "--override",
+            paramLabel = "OWNER",
+            description = "operator: also undo what someone has changed or revoked since the file was written.")
+    @Nullable
+    String override;
+
+    boolean overridesOperator() {
+        if (override != null && !override.equals(Owner.OPERATOR.displayName())) {
+            throw OptionValues.invalid("--override", override, "operator");
+        }
+        return override != null;
+    }
 
     OnExisting onExisting() {
         if (skipExisting && upsert) {

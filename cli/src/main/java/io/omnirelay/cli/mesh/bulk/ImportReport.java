@@ -1,16 +1,13 @@
 package io.omnirelay.cli.mesh.bulk;
 
-import io.omnirelay.cli.ops.imports.Difference;
 import io.omnirelay.cli.ops.imports.ImportResult;
 import io.omnirelay.cli.ops.imports.ImportSummary;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Visible;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Prints what an import does: each change as it happens, then the differences that were kept, and the summary. For JSON
@@ -40,14 +37,6 @@ final class ImportReport {
         }
         if (!result.kept().isEmpty()) {
             kept.add(format == Format.TABLE ? ImportChanges.keptToText(result) : ImportChanges.keptToJson(result));
-        }
-        for (Difference change : result.undone()) {
-            String warning = "the file undoes an operator's action on " + result.noun() + " " + result.name()
-                    + ": it changes " + change.field() + " from " + Objects.toString(change.before(), "unset")
-                    + " to " + Objects.toString(change.after(), "unset")
-                    + ". To keep such states, apply the file with --set NAME";
-            progress.clear();
-            streams.err().println("warning: " + Visible.escapeLine(warning));
         }
     }
 

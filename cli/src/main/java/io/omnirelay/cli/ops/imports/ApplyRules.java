@@ -20,7 +20,7 @@ public final class ApplyRules extends WriteRules {
     private final Set<String> absentPeers = ConcurrentHashMap.newKeySet();
 
     public ApplyRules(ApplyOptions options, Set<String> autoBalancedNamespaces) {
-        super(autoBalancedNamespaces);
+        super(autoBalancedNamespaces, options.overrides().contains(Owner.OPERATOR));
         this.options = options;
     }
 
@@ -33,6 +33,17 @@ public final class ApplyRules extends WriteRules {
     @Override
     boolean hasSet() {
         return options.hasSet();
+    }
+
+    @Override
+    boolean keepsDeleted(RecordAdapter adapter) {
+        return keepsChanges(adapter);
+    }
+
+    /** A set corrects whatever differs from its files, but never gives back rights that were taken away. */
+    @Override
+    boolean keepsChanges(RecordAdapter adapter) {
+        return !overridesOperator && (!hasSet() || adapter.kind().affectsAccess());
     }
 
     @Override
@@ -75,27 +86,25 @@ public final class ApplyRules extends WriteRules {
 
         Message.Builder desired = normalized.toBuilder();
         List<Kept> kept = new ArrayList<>();
-        List<Difference> undone = new ArrayList<>();
+
         for (FieldDescriptor field : record.getDescriptorForType().getFields()) {
             Owner owner = FieldOwners.ofField(field, recordOwner, hasProcess);
             if (owner == Owner.FILE) {
                 continue;
             }
             boolean isOmittedState = FieldOwners.isState(field) && !record.hasField(field);
-            if (!options.mayWrite(owner) || (isOmittedState && hasSet())) {
+            boolean undoesAction = owner == Owner.OPERATOR
+                    && !overridesOperator
+                    && differences(field, current, normalized).stream().anyMatch(ApplyRules::undoesAction);
+            if (!options.mayWrite(owner) || undoesAction || (isOmittedState && hasSet())) {
                 copy(field, current, desired);
             }
             if (!isOmittedState) {
                 differences(field, desired.build(), record)
                         .forEach(difference -> kept.add(new Kept(owner, difference)));
             }
-            if (owner == Owner.OPERATOR && !options.overrides().contains(owner)) {
-                differences(field, current, desired.build()).stream()
-                        .filter(ApplyRules::undoesAction)
-                        .forEach(undone::add);
-            }
         }
-        return new Plan(desired.build(), kept, undone, recordOwner != Owner.FILE);
+        return new Plan(desired.build(), kept, recordOwner != Owner.FILE);
     }
 
     /** Returns the set to which the record should belong, or "". A plain apply does not take it out of its set. */
@@ -112,11 +121,13 @@ public final class ApplyRules extends WriteRules {
         return options.set();
     }
 
-    /** Taking an active record out of service, or giving a shard its first owner, is an action of its own. */
+    /** Taking an active record out of service, or naming a shard's owner, is an action of its own. */
     private static boolean undoesAction(Difference change) {
-        return change.before() == null
-                ? change.field().equals("ready")
-                : !change.before().equals("\"active\"");
+        return switch (change.field()) {
+            case "ownerNodeId", "leaderId" -> change.after() == null;
+            case "ready" -> true;
+            default -> !"\"active\"".equals(change.before());
+        };
     }
 
     /** Compares one field of two records. */

@@ -29,7 +29,7 @@ public record Difference(
         String field, @Nullable String before, @Nullable String after) {
     private static final int PATH_CHARS_MAX = 512;
 
-    static List<Difference> between(Message before, Message after) {
+    public static List<Difference> between(Message before, Message after) {
         Map<String, String> oldValues = valuesByPath(before);
         Map<String, String> newValues = valuesByPath(after);
         TreeSet<String> fields = new TreeSet<>(oldValues.keySet());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the error if the outcome is FAILED, and otherwise null
  * @param differences the fields in which the registry's record and the file's differ; empty for a new record
  * @param kept the differences that an apply leaves, because the file does not own them
- * @param undone those of the differences that undo an operator's action
+ *
  */
 public record ImportResult(
         RecordAdapter kind,
@@ -24,8 +24,7 @@ public record ImportResult(
         Outcome outcome,
         @Nullable ErrorDetail failure,
         List<Difference> differences,
-        List<Kept> kept,
-        List<Difference> undone) {
+        List<Kept> kept) {
 
     /** What can happen to a record. */
     public enum Outcome {
@@ -52,18 +51,16 @@ public record ImportResult(
     }
 
     static ImportResult of(RecordAdapter kind, Message record, Outcome outcome) {
-        return new ImportResult(kind, RecordKinds.nameOf(record), outcome, null, List.of(), List.of(), List.of());
+        return new ImportResult(kind, RecordKinds.nameOf(record), outcome, null, List.of(), List.of());
     }
 
     static ImportResult of(
             RecordAdapter kind, Message record, Outcome outcome, List<Difference> differences, Plan plan) {
-        return new ImportResult(
-                kind, RecordKinds.nameOf(record), outcome, null, differences, plan.kept(), plan.undone());
+        return new ImportResult(kind, RecordKinds.nameOf(record), outcome, null, differences, plan.kept());
     }
 
     static ImportResult failed(RecordAdapter kind, Message record, ErrorDetail error) {
-        return new ImportResult(
-                kind, RecordKinds.nameOf(record), Outcome.FAILED, error, List.of(), List.of(), List.of());
+        return new ImportResult(kind, RecordKinds.nameOf(record), Outcome.FAILED, error, List.of(), List.of());
     }
 
     /** Returns the singular name of the record's kind, such as "peer". */

@@ -89,7 +89,8 @@ public final class Importer {
 
     private CompletableFuture<WriteResult> write(RecordAdapter adapter, Message record, int attempt) {
         // Most records of a set exist, and an attempt to create one would go through the Raft log.
-        boolean createsFirst = !options.getDryRun() && !rules.hasSet() && rules.mayCreate(record);
+        boolean createsFirst =
+                !options.getDryRun() && !rules.hasSet() && !rules.keepsDeleted(adapter) && rules.mayCreate(record);
         return (createsFirst ? create(adapter, record) : readThenWrite(adapter, record))
                 .exceptionallyCompose(
                         failure -> hasCode(ErrorCode.REVISION_MISMATCH, failure) && attempt < UPDATE_ATTEMPTS_MAX
@@ -105,20 +106,26 @@ public final class Importer {
                     if (failure == null) {
                         return reconcileExisting(adapter, record, storedRecord);
                     }
-                    // A limited credential is not told that a record is missing. A set can still try to create it,
-                    // because its creations are conditional.
-                    boolean mayBeMissing = hasCode(ErrorCode.NOT_FOUND, failure)
-                            || (rules.hasSet() && hasCode(ErrorCode.FORBIDDEN, failure));
+                    // A limited credential is not told that a record is missing. It can still try to create it,
+                    // because creations are conditional.
+                    boolean mayBeMissing =
+                            hasCode(ErrorCode.NOT_FOUND, failure) || hasCode(ErrorCode.FORBIDDEN, failure);
                     if (!mayBeMissing) {
                         return CompletableFuture.<WriteResult>failedFuture(failure);
                     }
-                    return rules.mayCreate(record) ? create(adapter, record) : skipCreation(adapter, record);
+                    if (!rules.mayCreate(record)) {
+                        return skipCreation(adapter, record);
+                    }
+                    return rules.keepsDeleted(adapter)
+                            ? LaterChanges.requireNotDeleted(recordClient, adapter, record)
+                                    .thenCompose(checked -> create(adapter, record))
+                            : create(adapter, record);
                 })
                 .thenCompose(Function.identity());
     }
 
     private CompletableFuture<WriteResult> skipCreation(RecordAdapter adapter, Message record) {
-        Plan plan = new Plan(record, rules.skipCreation(record), List.of(), true);
+        Plan plan = new Plan(record, rules.skipCreation(record), true);
         return CompletableFuture.completedFuture(
                 completed(ImportResult.of(adapter, record, Outcome.SKIPPED, List.of(), plan)));
     }
@@ -200,7 +207,9 @@ public final class Importer {
                 // Early state changes are those on which later records of the file may depend.
                 immediateRequests.addAll(adapter.earlyStateChanges(desired, current));
                 List<Message> deferredRequests = adapter.lateStateChanges(desired, current);
-                CompletableFuture<?> chain = CompletableFuture.completedFuture(null);
+                CompletableFuture<?> chain = rules.keepsChanges(adapter)
+                        ? LaterChanges.requireNotReverted(recordClient, adapter, record, differences)
+                        : CompletableFuture.completedFuture(null);
                 String etag = rules.updatesConditionally() && !options.getDryRun()
                         ? Etags.etagOf(RecordAdapter.meta(storedRecord))
                         : "";
@@ -285,6 +294,8 @@ public final class Importer {
         }
         digest.update(DeterministicBytes.of(request));
         String hash = HexFormat.of().formatHex(digest.digest(), 0, 16);
-        return options.toBuilder().setRequestId("import-" + hash).build();
+        return options.toBuilder()
+                .setRequestId(LaterChanges.REQUEST_ID_PREFIX + hash)
+                .build();
     }
 }

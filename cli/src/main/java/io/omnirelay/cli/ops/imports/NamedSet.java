@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
@@ -240,6 +241,7 @@ public final class NamedSet {
         return client.send(
                 kind.deleteRequest(record),
                 options.toBuilder()
+                        .setRequestId(LaterChanges.REQUEST_ID_PREFIX + UUID.randomUUID())
                         .setIfMatch(Etags.etagOf(RecordAdapter.meta(record)))
                         .build());
     }

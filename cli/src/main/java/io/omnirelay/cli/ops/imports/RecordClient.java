@@ -10,6 +10,11 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RegistryServices;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.ListAuditRequest;
+import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
@@ -27,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,17 +44,22 @@ public final class RecordClient {
     private static final PageRequest PAGE =
             PageRequest.newBuilder().setSize(500).build();
 
+    private static final ReadOptions VISIBLE_ONLY =
+            ReadOptions.newBuilder().setVisibleOnly(true).build();
+
     private static final Map<String, MethodDescriptor<Message, Message>> METHODS_BY_REQUEST_TYPE =
             indexByRequestType(RegistryServices.ALL);
 
     private final MeshKitClient client;
     private final CallSettings settings;
     private final VisibleReads visibleReads;
+    private final Supplier<CallerRights> rights;
 
     public RecordClient(Session session) {
         this.client = session.client();
         this.settings = session.settings();
         this.visibleReads = session.visible();
+        this.rights = session::rights;
     }
 
     @SuppressWarnings("unchecked") // Every RPC of the API has messages as request and response.
@@ -76,6 +87,29 @@ public final class RecordClient {
                 .thenApply(response -> (Message) response.getField(adapter.recordField(response)));
     }
 
+    /** As {@link #get}, but waits for the record. */
+    public Message fetch(RecordAdapter adapter, Message record) {
+        Message request = adapter.getRequest(record);
+        Message response = client.call(methodFor(request), request, settings);
+        return (Message) response.getField(adapter.recordField(response));
+    }
+
+    /** Fetches the newest audit entries of the record, newest first; none if the caller may not read them. */
+    CompletableFuture<List<AuditEntry>> history(RecordAdapter adapter, Message record, int entriesMax) {
+        if (!rights.get().mayCall(AuditServiceGrpc.getListAuditMethod(), adapter.kind())) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        ListAuditRequest request = ListAuditRequest.newBuilder()
+                .setRead(VISIBLE_ONLY)
+                .setPage(PageRequest.newBuilder().setSize(entriesMax))
+                .setKind(adapter.kind().name())
+                .setName(RecordKinds.nameOf(record))
+                .setDescending(true)
+                .build();
+        return client.callAsync(AuditServiceGrpc.getListAuditMethod(), request, settings)
+                .thenApply(ListAuditResponse::getEntriesList);
+    }
+
     /** Sends a mutation with these options. */
     CompletableFuture<Message> send(Message request, MutationOptions options) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("options");
@@ -95,7 +129,7 @@ public final class RecordClient {
     public Set<String> balancedNamespaces() {
         ListRebalancePoliciesRequest request = ListRebalancePoliciesRequest.newBuilder()
                 .setPage(PAGE)
-                .setRead(ReadOptions.newBuilder().setVisibleOnly(true))
+                .setRead(VISIBLE_ONLY)
                 .build();
         try {
             // The policies are not shown to the user, so a limited result needs no note.

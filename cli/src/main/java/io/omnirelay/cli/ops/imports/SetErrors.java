@@ -2,6 +2,8 @@ package io.omnirelay.cli.ops.imports;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.AuditEntry;
+import io.omnirelay.cli.output.Names;
 
 /** The errors of named sets. A record's failure is printed without a hint, so its message has the next step. */
 final class SetErrors {
@@ -56,5 +58,13 @@ final class SetErrors {
                         + cause.detail().getMessage(),
                 hint,
                 cause);
+    }
+
+    static RegistryException undoesDecision(String change, AuditEntry entry) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the file would undo a later decision: " + change + " by " + entry.getActor() + " at "
+                        + Names.format(entry.getTime()) + "; update the file, or add --override operator",
+                "");
     }
 }

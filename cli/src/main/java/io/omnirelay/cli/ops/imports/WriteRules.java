@@ -12,22 +12,27 @@ import java.util.Set;
  */
 public sealed class WriteRules permits ApplyRules {
     final Set<String> autoBalancedNamespaces;
+    final boolean overridesOperator;
 
     /**
      * What an existing record should become.
      *
      * @param desired the record to store, without server-managed fields
      * @param kept the differences from the file that remain
-     * @param undone the changes that undo an operator's action
+     *
      * @param isForeign true if the record as a whole does not belong to the files
      */
-    record Plan(Message desired, List<Kept> kept, List<Difference> undone, boolean isForeign) {}
+    record Plan(Message desired, List<Kept> kept, boolean isForeign) {}
 
     /** A difference that is not applied, because the field has another owner than the file. */
     public record Kept(Owner owner, Difference difference) {}
 
-    /** @param autoBalancedNamespaces the namespaces in which the registry assigns owners, so that shards keep theirs */
-    public WriteRules(Set<String> autoBalancedNamespaces) {
+    /**
+     * @param autoBalancedNamespaces the namespaces in which the registry assigns owners, so that shards keep theirs
+     * @param overridesOperator whether the file may undo what someone has decided since it was written
+     */
+    public WriteRules(Set<String> autoBalancedNamespaces, boolean overridesOperator) {
+        this.overridesOperator = overridesOperator;
         this.autoBalancedNamespaces = autoBalancedNamespaces;
     }
 
@@ -39,6 +44,16 @@ public sealed class WriteRules permits ApplyRules {
     /** Returns true if the records are applied as a named set. */
     boolean hasSet() {
         return false;
+    }
+
+    /** Returns true if a record that someone has deleted is refused. An import exists to add records, but not rights. */
+    boolean keepsDeleted(RecordAdapter adapter) {
+        return !overridesOperator && adapter.kind().affectsAccess();
+    }
+
+    /** Returns true if an update that takes back someone's change is refused. */
+    boolean keepsChanges(RecordAdapter adapter) {
+        return !overridesOperator;
     }
 
     boolean mayCreate(Message record) {
@@ -57,6 +72,6 @@ public sealed class WriteRules permits ApplyRules {
 
     Plan plan(RecordAdapter adapter, Message record, Message storedRecord) {
         Message desired = adapter.normalized(record, adapter.withoutServerFields(storedRecord), autoBalancedNamespaces);
-        return new Plan(desired, List.of(), List.of(), false);
+        return new Plan(desired, List.of(), false);
     }
 }

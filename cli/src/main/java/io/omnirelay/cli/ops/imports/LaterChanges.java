@@ -1,0 +1,81 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.RecordChange;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Keeps an old file from undoing what someone has decided since. It finds such decisions in the audit history of a
+ * record: they are the changes that neither a file nor the registry itself has made. Thread-safe.
+ */
+final class LaterChanges {
+    /** Begins the request id of every change that a file causes. */
+    static final String REQUEST_ID_PREFIX = "import-";
+
+    private static final int ENTRIES_MAX = 100;
+
+    private LaterChanges() {}
+
+    /** Fails if the record is missing because someone has deleted it. */
+    static CompletableFuture<Void> requireNotDeleted(RecordClient client, RecordAdapter adapter, Message record) {
+        return client.history(adapter, record, 1).thenAccept(entries -> {
+            for (AuditEntry entry : entries) {
+                if (isDecision(entry)
+                        && changeOf(entry, adapter, record)
+                                .filter(change -> !change.hasAfter())
+                                .isPresent()) {
+                    throw SetErrors.undoesDecision("it was deleted", entry);
+                }
+            }
+        });
+    }
+
+    /** Fails if one of the differences gives a field the value that someone has replaced. */
+    static CompletableFuture<Void> requireNotReverted(
+            RecordClient client, RecordAdapter adapter, Message record, List<Difference> differences) {
+        return client.history(adapter, record, ENTRIES_MAX).thenAccept(entries -> {
+            Map<String, Difference> undecided = new HashMap<>();
+            differences.forEach(difference -> undecided.put(difference.field(), difference));
+            for (AuditEntry entry : entries) {
+                for (Difference past : changedFields(entry, adapter, record)) {
+                    Difference planned = undecided.get(past.field());
+                    if (planned != null && !isDecision(entry)) {
+                        // Files have set the field since, and may take that back.
+                        undecided.remove(past.field());
+                    } else if (planned != null && Objects.equals(planned.after(), past.before())) {
+                        throw SetErrors.undoesDecision(past.field() + " was changed", entry);
+                    }
+                }
+            }
+        });
+    }
+
+    private static boolean isDecision(AuditEntry entry) {
+        return !entry.getRequestId().startsWith(REQUEST_ID_PREFIX)
+                && !entry.getActor().startsWith("meshkit:");
+    }
+
+    private static List<Difference> changedFields(AuditEntry entry, RecordAdapter adapter, Message record) {
+        return changeOf(entry, adapter, record)
+                .filter(change -> change.hasBefore() && change.hasAfter())
+                .map(change -> Difference.between(
+                        adapter.withoutServerFields(RecordKinds.unwrap(change.getBefore())),
+                        adapter.withoutServerFields(RecordKinds.unwrap(change.getAfter()))))
+                .orElse(List.of());
+    }
+
+    private static Optional<RecordChange> changeOf(AuditEntry entry, RecordAdapter adapter, Message record) {
+        return entry.getChangesList().stream()
+                .filter(change -> change.getKind().equals(adapter.kind().name())
+                        && change.getName().equals(RecordKinds.nameOf(record)))
+                .findFirst();
+    }
+}
