@@ -34,7 +34,7 @@ final class RecordRepair {
 
     /** The fields that the description does not determine, or only in part. */
     private static final Set<String> UNCOMPARED_FIELDS =
-            Set.of("meta", "status", "admin_state", "health", "lease", "hands_over", "quarantined", "down");
+            Set.of("meta", "status", "admin_state", "health", "lease", "hands_over", "quarantined", "down", "drain");
 
     private final MeshKitClient client;
     private final Supervision supervision;

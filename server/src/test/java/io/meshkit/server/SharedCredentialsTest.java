@@ -40,7 +40,11 @@ class SharedCredentialsTest extends TwoRegions {
         IssueTokenResponse token = token(eu);
         Path workload = join("a");
         assertThat(accepts(us, token)).isFalse();
-        assertThat(preflight(eu, false).getWarning()).isTrue();
+        assertThat(preflight(eu, false).getPassed()).isFalse();
+        assertThatThrownBy(() -> eu.client
+                        .replication()
+                        .promote(promotion(false).setOptions(WHY).build()))
+                .hasMessageContaining("will lose access");
         assertThat(preflight(eu, false).getFound()).endsWith("will lose access: billing, " + id("a"));
         assertThat(preflight(us, true).getFound()).endsWith(": billing, " + id("*"));
 

@@ -24,6 +24,7 @@ import io.omnirelay.cli.common.Masks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,7 @@ final class PeerAdapter extends RecordAdapter {
     @Override
     Set<String> outputOnlyFields() {
         // "hands_over" is true while the peer's shards are being moved away; "down" says why the peer is down.
-        return Set.of("status", "lease", "hands_over", "down");
+        return Set.of("status", "lease", "hands_over", "down", "drain");
     }
 
     /**
@@ -165,6 +166,9 @@ final class PeerAdapter extends RecordAdapter {
     private static List<Message> transitionRequests(Peer peer, PeerAdminState from, boolean activating) {
         return PeerTransition.path(from, peer.getAdminState()).stream()
                 .filter(step -> (step.target() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE) == activating)
+                // A peer that was cordoned before its drain is cordoned again when it is resumed.
+                .flatMap(step ->
+                        step == PeerTransition.RESUME ? Stream.of(step, PeerTransition.UNCORDON) : Stream.of(step))
                 .map(step -> request(peer.getId(), step))
                 .toList();
     }

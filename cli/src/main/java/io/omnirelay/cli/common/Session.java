@@ -322,6 +322,11 @@ public final class Session implements AutoCloseable {
         return client().call(method, withReadOptions(request), settings);
     }
 
+    /** Returns true if the quorum has reached the level, so that a request may use its fields. */
+    public boolean hasLevel(int level) {
+        return rights().caller().getFeatureLevel() >= level;
+    }
+
     /** Calls a mutation with the given options. */
     public <Q extends Message, R extends Message> R call(
             MethodDescriptor<Q, R> method, Q request, MutationOptions options) {

@@ -1,7 +1,6 @@
 package io.meshkit.domain;
 
 import static io.meshkit.domain.peers.PeerKind.PEER;
-import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_ACTIVE;
 import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_CORDONED;
 import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_DRAINED;
 import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_DRAINING;
@@ -12,6 +11,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.LeaseStep;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.TransactRequest;
@@ -69,12 +69,27 @@ class QuarantineTest {
     void quarantine_fromAnyState_lastsUntilLifted(List<Message> before) {
         accept(Make.register("p"));
         before.forEach(this::accept);
+        PeerAdminState state = peer().getAdminState();
         accept(QUARANTINE);
         assertQuarantined();
         assertThat(registry.mutate(QUARANTINE).result().getChanged()).isFalse();
         accept(LIFT);
         assertThat(peer().getQuarantined()).isFalse();
-        assertThat(peer().getAdminState()).isEqualTo(PEER_ADMIN_STATE_ACTIVE);
+        // The quarantine completes a drain.
+        assertThat(peer().getAdminState())
+                .isEqualTo(
+                        state == PeerAdminState.PEER_ADMIN_STATE_DRAINING
+                                ? PeerAdminState.PEER_ADMIN_STATE_DRAINED
+                                : state);
+    }
+
+    @Test
+    void resume_afterDrainAndQuarantine_returnsToTheCordon() {
+        List.of(Make.register("p"), Make.cordon("p"), Make.drain("p"), QUARANTINE, LIFT, Make.resume("p"))
+                .forEach(this::accept);
+
+        assertThat(peer().getAdminState()).isEqualTo(PeerAdminState.PEER_ADMIN_STATE_CORDONED);
+        assertThat(peer().hasDrain()).isFalse();
     }
 
     static Stream<Message> refused() {

@@ -2,6 +2,8 @@ package io.omnirelay.cli.mesh.clusters;
 
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.replication.CredentialCheck;
 import io.meshkit.v1.Failover;
 import io.meshkit.v1.FailoverEpoch;
 import io.meshkit.v1.PolicyRequirement;
@@ -33,8 +35,13 @@ import picocli.CommandLine.Option;
  */
 record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags) {
 
-    /** The {@code --pause-max} option, which limits the write pause of a planned failover. */
-    static final class PauseFlag {
+    /** The options of a planned failover. */
+    static final class PlannedFlags {
+        @Option(
+                names = "--allow-lockout",
+                description = "Fail over even if some tokens or certificates are not valid in the new primary region.")
+        boolean allowLockout;
+
         @Option(
                 names = "--pause-max",
                 paramLabel = "TIME",
@@ -45,7 +52,8 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
         String pauseMax;
 
         PromoteRegionRequest.Builder request() {
-            PromoteRegionRequest.Builder request = PromoteRegionRequest.newBuilder();
+            PromoteRegionRequest.Builder request =
+                    PromoteRegionRequest.newBuilder().setAllowLockout(allowLockout);
             return pauseMax == null ? request : request.setPauseMax(Texts.duration("--pause-max", pauseMax));
         }
     }
@@ -125,7 +133,11 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
                 "Nothing to do: " + ReplicationTexts.summary(regionState.getReplication()));
     }
 
-    private int run(Session session, PromoteRegionRequest request) {
+    private int run(Session session, PromoteRegionRequest given) {
+        // Below that level the registry only warns of a lockout, and this command refuses it.
+        PromoteRegionRequest request = given.getAllowLockout() && !session.hasLevel(FeatureLevel.FAILOVER_LOCKOUT)
+                ? given.toBuilder().clearAllowLockout().build()
+                : given;
         var method = ReplicationServiceGrpc.getPromoteRegionMethod();
         if (flags.requestApproval) {
             return ReplicationCommand.printResponse(mesh, session.call(method, request, flags.options()), "");
@@ -135,6 +147,9 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
                 request,
                 flags.options().toBuilder().setDryRun(true).clearRequestId().build());
         List<PreflightCheck> checks = preflightChecks(dryRunResponse);
+        if (!given.getForce() && !given.getAllowLockout()) {
+            checks.replaceAll(check -> check.getWarning() ? CredentialCheck.asFailure(check) : check);
+        }
         if (flags.dryRun) {
             mesh.print(dryRunResponse, () -> ReplicationTexts.printPreflight(checks, mesh.textOut()));
             requirePassed(checks, request);

@@ -3,6 +3,7 @@ package io.omnirelay.cli.ops.drain;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -66,5 +67,13 @@ final class DrainErrors {
                 "peer " + peer.getId() + " was returned to service by "
                         + peer.getMeta().getUpdatedBy() + " before its drain had finished",
                 "Check with that user, and then drain the peer again.");
+    }
+
+    static RegistryException drainedOtherwise(String selector, List<String> peers) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "no peer was resumed, because these are not recorded as drained with " + selector + ": "
+                        + String.join(", ", peers),
+                "Resume them by id, or add --force to resume every drained peer that matches.");
     }
 }

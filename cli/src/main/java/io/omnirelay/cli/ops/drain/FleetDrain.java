@@ -103,7 +103,7 @@ public final class FleetDrain {
 
     /** Sends each peer's drain request, which the options must mark as a dry run, and prints what would happen. */
     public void dryRun(List<String> peers) {
-        peers.forEach(peer -> peerDrain.begin(peer, options));
+        peers.forEach(peer -> peerDrain.begin(peer, selector.text(), options));
         printDryRun(peers);
     }
 
@@ -196,7 +196,7 @@ public final class FleetDrain {
     }
 
     private void beginDrain(String peer) {
-        PeerMutationResponse response = peerDrain.begin(peer, options);
+        PeerMutationResponse response = peerDrain.begin(peer, selector.text(), options);
         if (startRevision == 0 && response.getResult().getChanged()) {
             setStartRevision(response.getResult().getRevision());
         }

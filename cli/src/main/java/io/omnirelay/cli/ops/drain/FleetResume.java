@@ -15,16 +15,31 @@ import java.util.List;
 public final class FleetResume {
     private FleetResume() {}
 
-    /** Returns the ids of the matching peers that are draining or drained. A quarantine is not lifted. */
-    public static List<String> select(Session session, String selector, Streams streams) {
+    /**
+     * Returns the ids of the matching peers that a drain with this selector, or a wider one, took out of service. A
+     * quarantine is not lifted.
+     *
+     * @param force whether to include the peers that were drained in another way
+     */
+    public static List<String> select(Session session, String selector, boolean force, Streams streams) {
+        FleetSelector parsed = FleetSelector.parse(selector);
         List<String> ids = new ArrayList<>();
-        for (Peer peer : FleetSelector.parse(selector).requirePeers(session)) {
+        List<String> otherIds = new ArrayList<>();
+        for (Peer peer : parsed.requirePeers(session)) {
+            String drainSelector = peer.getDrain().getSelectedBy();
             if (peer.getQuarantined()) {
                 streams.note("skipped " + peer.getId() + ", which is quarantined");
             } else if (peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINING
                     || peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
-                ids.add(peer.getId());
+                (force || (!drainSelector.isEmpty() && parsed.narrows(drainSelector)) ? ids : otherIds)
+                        .add(peer.getId());
             }
+        }
+        if (!otherIds.isEmpty()) {
+            if (ids.isEmpty()) {
+                throw DrainErrors.drainedOtherwise(selector, otherIds);
+            }
+            streams.note("skipped, because another drain took them out of service: " + String.join(", ", otherIds));
         }
         return ids;
     }

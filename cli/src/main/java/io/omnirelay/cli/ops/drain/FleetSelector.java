@@ -79,4 +79,19 @@ final class FleetSelector {
                 .filter(fieldFilter)
                 .toList();
     }
+
+    String text() {
+        return text;
+    }
+
+    /** Returns true if this selector has every condition of the other one, and so selects no more than that. */
+    boolean narrows(String other) {
+        return conditions(text).containsAll(conditions(other));
+    }
+
+    private static List<String> conditions(String selector) {
+        return COMMA.splitAsStream(selector)
+                .map(term -> term.replaceAll("\\s", "").replace("==", "="))
+                .toList();
+    }
 }

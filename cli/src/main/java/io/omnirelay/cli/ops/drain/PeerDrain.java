@@ -2,6 +2,7 @@ package io.omnirelay.cli.ops.drain;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.ListPeersRequest;
@@ -62,12 +63,16 @@ public final class PeerDrain {
     /**
      * Starts to drain a peer, unless it is already drained.
      *
+     * @param selector the selector that matched the peer, or "" if it is drained alone
      * @return the response. Its peer has {@code hands_over} set only if the registry is moving the shards, so that
      *     there is something to wait for
      */
-    public PeerMutationResponse begin(String id, MutationOptions options) {
-        DrainPeerRequest request =
-                DrainPeerRequest.newBuilder().setId(id).setHandOver(true).build();
+    public PeerMutationResponse begin(String id, String selector, MutationOptions options) {
+        DrainPeerRequest request = DrainPeerRequest.newBuilder()
+                .setId(id)
+                .setHandOver(true)
+                .setSelectedBy(session.hasLevel(FeatureLevel.UNDONE_DRAINS) ? selector : "")
+                .build();
         try {
             return session.call(PeerServiceGrpc.getDrainPeerMethod(), request, options);
         } catch (RegistryException e) {

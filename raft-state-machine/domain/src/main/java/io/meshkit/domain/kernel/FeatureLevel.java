@@ -126,6 +126,12 @@ public final class FeatureLevel {
     /** What the registry keeps of released locks, expired credentials and deleted shards is removed in the end. */
     public static final int UNUSED_RECORDS = 6;
 
+    /** Resuming a peer, or ending its quarantine, returns it to the state before. */
+    public static final int UNDONE_DRAINS = 7;
+
+    /** A planned failover is refused if it would lock applications out. */
+    public static final int FAILOVER_LOCKOUT = 7;
+
     /**
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.

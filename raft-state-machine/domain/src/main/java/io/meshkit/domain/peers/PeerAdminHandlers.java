@@ -4,12 +4,14 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerDrainState;
 import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.ResumePeerRequest;
 import io.meshkit.v1.UncordonPeerRequest;
@@ -35,7 +37,11 @@ public final class PeerAdminHandlers {
                         UncordonPeerRequest.getDefaultInstance(),
                         UncordonPeerRequest::getId,
                         PeerAdminHandlers::uncordon),
-                handler(DrainPeerRequest.getDefaultInstance(), DrainPeerRequest::getId, PeerAdminHandlers::drain),
+                PeerHandlers.existingPeerHandler(
+                        DrainPeerRequest.getDefaultInstance(),
+                        DrainPeerRequest::getId,
+                        (request, check) -> check.id("id", request.getId()).text("selectedBy", request.getSelectedBy()),
+                        PeerAdminHandlers::drain),
                 handler(ResumePeerRequest.getDefaultInstance(), ResumePeerRequest::getId, PeerAdminHandlers::resume),
                 handler(
                         QuarantinePeerRequest.getDefaultInstance(),
@@ -62,22 +68,22 @@ public final class PeerAdminHandlers {
     }
 
     private static Decision<Peer> drain(CommandContext context, DrainPeerRequest request, Peer peer) {
-        return request.getComplete() ? completeDrain(context, peer) : beginDrain(peer, request.getHandOver());
+        return request.getComplete() ? completeDrain(context, peer) : beginDrain(context, request, peer);
     }
 
-    /**
-     * Starts a drain.
-     *
-     * @param handOver true if the registry should move the peer's shards to other peers; once that is set, a repeated
-     *     request cannot clear it
-     */
-    private static Decision<Peer> beginDrain(Peer peer, boolean handOver) {
+    /** Starts a drain. Once the registry moves the peer's shards, a repeated request cannot stop that. */
+    private static Decision<Peer> beginDrain(CommandContext context, DrainPeerRequest request, Peer peer) {
         if (!PeerTransition.BEGIN_DRAIN.isAllowedFrom(peer.getAdminState())) {
             return rejectTransition(peer, "drained again", "Resume it first.");
         }
-        return Decision.put(peer.toBuilder()
+        PeerDrainState.Builder drain = stateBefore(peer);
+        // A drain of this peer alone has its own reason, which outlasts a drain of many.
+        if (!isDrained(peer) || request.getSelectedBy().isEmpty()) {
+            drain.setSelectedBy(request.getSelectedBy());
+        }
+        return Decision.put(withDrain(context, peer, drain)
                 .setAdminState(PeerTransition.BEGIN_DRAIN.target())
-                .setHandsOver(peer.getHandsOver() || handOver)
+                .setHandsOver(peer.getHandsOver() || request.getHandOver())
                 .build());
     }
 
@@ -98,13 +104,19 @@ public final class PeerAdminHandlers {
         if (peer.getQuarantined()) {
             return rejectQuarantined(peer, "resumed");
         }
-        return transitionTo(peer, PeerTransition.RESUME, "resumed", "Uncordon it instead.");
+        return isDrained(peer)
+                ? undoDrain(peer)
+                : transitionTo(peer, PeerTransition.RESUME, "resumed", "Uncordon it instead.");
     }
 
     /** A quarantine is stored as a drain plus a flag, so all code that avoids draining peers avoids this peer too. */
     private static Decision<Peer> quarantine(CommandContext context, QuarantinePeerRequest request, Peer peer) {
         boolean hasShards = PeerShardCheck.checkNoShards(context.view(), peer.getId()) != null;
-        return Decision.put(peer.toBuilder()
+        PeerDrainState.Builder drain = stateBefore(peer);
+        if (!peer.getQuarantined()) {
+            drain.setWasDrained(isDrained(peer));
+        }
+        return Decision.put(withDrain(context, peer, drain)
                 .setQuarantined(true)
                 .setAdminState(
                         hasShards ? PeerAdminState.PEER_ADMIN_STATE_DRAINING : PeerAdminState.PEER_ADMIN_STATE_DRAINED)
@@ -113,9 +125,42 @@ public final class PeerAdminHandlers {
     }
 
     private static Decision<Peer> unquarantine(CommandContext context, UnquarantinePeerRequest request, Peer peer) {
-        return peer.getQuarantined()
-                ? transitionTo(peer.toBuilder().clearQuarantined().build(), PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
-                : Decision.put(peer);
+        if (!peer.getQuarantined()) {
+            return Decision.put(peer);
+        }
+        Peer released = peer.toBuilder().clearQuarantined().build();
+        return peer.getDrain().getWasDrained()
+                ? Decision.put(
+                        withDrain(context, released, peer.getDrain().toBuilder().clearWasDrained())
+                                .build())
+                : undoDrain(released);
+    }
+
+    private static boolean isDrained(Peer peer) {
+        return peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINING
+                || peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINED;
+    }
+
+    private static PeerDrainState.Builder stateBefore(Peer peer) {
+        return isDrained(peer)
+                ? peer.getDrain().toBuilder()
+                : PeerDrainState.newBuilder()
+                        .setWasCordoned(peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_CORDONED);
+    }
+
+    private static Peer.Builder withDrain(CommandContext context, Peer peer, PeerDrainState.Builder drain) {
+        return context.featureLevel() < FeatureLevel.UNDONE_DRAINS
+                        || drain.build().equals(PeerDrainState.getDefaultInstance())
+                ? peer.toBuilder().clearDrain()
+                : peer.toBuilder().setDrain(drain);
+    }
+
+    private static Decision<Peer> undoDrain(Peer peer) {
+        return transitionTo(
+                peer.toBuilder().clearDrain().build(),
+                peer.getDrain().getWasCordoned()
+                        ? PeerAdminState.PEER_ADMIN_STATE_CORDONED
+                        : PeerTransition.RESUME.target());
     }
 
     static Decision<Peer> rejectQuarantined(Peer peer, String action) {

@@ -132,6 +132,7 @@ public final class PeerHandlers {
                     requestedPeer.toBuilder()
                             .clearLease()
                             .clearHandsOver()
+                            .clearDrain()
                             .clearQuarantined()
                             .clearDown()
                             .setStatus(PeerStatus.PEER_STATUS_ALIVE)
@@ -146,12 +147,16 @@ public final class PeerHandlers {
         Peer.Builder updatedPeer = requestedPeer.toBuilder()
                 .clearLease()
                 .clearDown()
+                .clearDrain()
                 .setStatus(current.getStatus())
                 .setAdminState(current.getAdminState())
                 .setHandsOver(current.getHandsOver())
                 .setQuarantined(current.getQuarantined());
         if (current.hasLease()) {
             updatedPeer.setLease(current.getLease());
+        }
+        if (current.hasDrain()) {
+            updatedPeer.setDrain(current.getDrain());
         }
         if (current.hasDown()) {
             updatedPeer.setDown(current.getDown());

@@ -22,12 +22,12 @@ import java.util.TreeSet;
 
 /**
  * One of the checks before a failover between regions: it lists the principals whose tokens or certificates the new
- * primary will not accept. Credentials are valid only in the region that issued them, unless sharing is turned on. The
- * check only warns, because an operator must be able to fail over anyway.
+ * primary will not accept. Credentials are valid only in the region that issued them, unless sharing is turned on. A planned
+ * failover is refused then. For a forced one the check only warns, because the primary may be gone.
  *
  * @param target the region that is to become the primary
  */
-record CredentialCheck(CommandContext context, Topology topology, String target) {
+public record CredentialCheck(CommandContext context, Topology topology, String target) {
     private static final int NAMES_MAX = 20;
 
     /** Checks a planned failover. Runs in the current primary, which stores the credentials that it issued. */
@@ -129,6 +129,15 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
                         areCredentialsShared()
                                 ? "tokens and workload certificates are valid in all regions"
                                 : "found no principal that depends on a credential of " + topology.primary())
+                .build();
+    }
+
+    /** Turns the warning of a lockout into a failed check. */
+    public static PreflightCheck asFailure(PreflightCheck warning) {
+        return warning.toBuilder()
+                .setPassed(false)
+                .clearWarning()
+                .setHint(warning.getHint() + ". To fail over anyway, add --allow-lockout.")
                 .build();
     }
 

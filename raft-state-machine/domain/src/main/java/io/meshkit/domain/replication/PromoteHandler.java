@@ -1,6 +1,7 @@
 package io.meshkit.domain.replication;
 
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.records.AbstractCommandHandler;
@@ -88,11 +89,19 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
                 request.getForce()
                         ? preflight.checkForcedFailover()
                         : preflight.checkPlannedFailover(request.getRegion(), pauseMs));
-        // Checks credentials only in a dry run. The response of a real promotion is stored in the replicated state, so
-        // it must be the same on members of older releases, which lack this check.
-        if (request.getOptions().getDryRun()) {
+        // The response of a real promotion is stored in the replicated state, so it has this check only as a refusal.
+        boolean refusesLockout = !request.getForce()
+                && !request.getAllowLockout()
+                && context.featureLevel() >= FeatureLevel.FAILOVER_LOCKOUT;
+        if (request.getOptions().getDryRun() || refusesLockout) {
             CredentialCheck credentials = new CredentialCheck(context, topology, request.getRegion());
-            checks.add(request.getForce() ? credentials.checkForcedFailover() : credentials.checkPlannedFailover());
+            PreflightCheck check =
+                    request.getForce() ? credentials.checkForcedFailover() : credentials.checkPlannedFailover();
+            if (refusesLockout && check.getWarning()) {
+                checks.add(CredentialCheck.asFailure(check));
+            } else if (request.getOptions().getDryRun()) {
+                checks.add(check);
+            }
         }
         Optional<PreflightCheck> failedCheck =
                 checks.stream().filter(check -> !check.getPassed()).findFirst();
