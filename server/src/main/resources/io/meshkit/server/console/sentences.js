@@ -22,6 +22,7 @@ const ACCESS = {'mesh.observe': 'monitoring', 'mesh.read': 'read', 'mesh.operate
 const holderOf = binding => (binding.group ? `the group ${who(binding.group)}` : who(binding.principal));
 
 function accessOf(binding) {
+  if (binding.blocked) return 'a block of all access';
   const access = Object.hasOwn(ACCESS, binding.role) ? `${binding.verbs.length ? 'restricted ' : ''}${ACCESS[binding.role]} access` : `the role ${binding.role}`;
   return limitsOf(binding) ? `${access} to ${limitsOf(binding)}` : access;
 }

@@ -10,7 +10,6 @@ import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
@@ -62,13 +61,19 @@ public final class AccessCommand {
     }
 
     @Command(
-            description = "Revokes all access of a principal: first the bindings that name it, then its tokens.",
-            footer = {"", BulkChange.IDEMPOTENT_HELP})
+            description = {
+                "Ends all access of a principal: revokes the bindings that name it, its certificates and its tokens.",
+                "A principal with a JWT or a certificate is also blocked until it gets a new binding, so that it loses the rights of its groups."
+            })
     int end(
             @Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL_HELP) String principal,
-            @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Proceed even if the registry does not know the principal, or if this would remove all admin access.")
+                    boolean force,
             @Mixin MutationFlags flags) {
-        return new PrincipalAccess(mesh).revokeAll(principal, force, flags);
+        return new EndAccess(mesh, principal, force, flags).run();
     }
 
     @IgnoredOptions("--consistency")

@@ -6,6 +6,7 @@ import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** The errors of the {@code mesh access} commands. */
 final class AccessErrors {
@@ -105,5 +106,27 @@ final class AccessErrors {
                 "cannot write " + requestFile + ": " + FileErrors.reason(cause),
                 "Run the command as the user who runs the node, or as root.",
                 cause);
+    }
+
+    static RegistryException unknownPrincipal(String principal) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "the principal " + principal + " has no bindings, tokens or certificates",
+                "Check the name with `omnirelay mesh access bindings list`. To block it anyway, such as a person who has only the rights of a group, add --force.");
+    }
+
+    static RegistryException hasOtherRights(String principal, List<String> bindings) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "nothing was granted, because the new token would also have the earlier bindings of " + principal + ": "
+                        + String.join(", ", bindings),
+                "Add --replace to revoke them, or --add to keep them.");
+    }
+
+    static RegistryException holdsAnotherCredential(Path directory, String principal) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                directory + " holds a credential other than that of " + principal + " for this quorum",
+                "Specify a new directory with --context-out.");
     }
 }

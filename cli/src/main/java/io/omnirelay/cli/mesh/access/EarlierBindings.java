@@ -7,11 +7,8 @@ import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RevokeAccessRequest;
-import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Visible;
 import java.util.List;
 
 /**
@@ -29,6 +26,7 @@ final class EarlierBindings {
         this.session = session;
         this.newBindings = newBindings;
         this.bindings = existing.stream()
+                .filter(binding -> !binding.getBlocked())
                 .filter(binding ->
                         !RecordSummaries.of(binding, session.clock().nowMs()).getOutOfService())
                 .filter(binding -> !newBindings.contains(
@@ -65,29 +63,17 @@ final class EarlierBindings {
         return bindings;
     }
 
-    void revoke(MutationOptions options, Streams streams) {
+    void revoke(MutationOptions options) {
         for (Binding binding : bindings) {
             session.call(
                     AccessServiceGrpc.getRevokeAccessMethod(),
                     RevokeAccessRequest.newBuilder().setId(binding.getId()).build(),
                     options);
-            warnIfInSet(binding, streams);
         }
     }
 
-    /** Warns that a revoked binding will come back, if a named set has applied it. */
-    static void warnIfInSet(Binding revoked, Streams streams) {
-        String set = FieldOwners.setOf(revoked);
-        if (!set.isEmpty()) {
-            streams.err()
-                    .println(
-                            "warning: the binding " + revoked.getId() + " belongs to the set " + Visible.escapeLine(set)
-                                    + ". Remove it from the set's files, or the next apply grants it again.");
-        }
-    }
-
-    /** Warns of the bindings that grant other rights than the new ones. Those of a repeated grant only expire sooner. */
-    void warnOfOtherRights(String principal, Streams streams) {
+    /** Throws if a binding grants other rights than the new ones. Those of a repeated grant only expire sooner. */
+    void requireNoOtherRights(String principal) {
         List<Binding> newRights =
                 newBindings.stream().map(EarlierBindings::rights).toList();
         List<String> others = bindings.stream()
@@ -95,10 +81,7 @@ final class EarlierBindings {
                 .map(binding -> binding.getId() + " (" + binding.getRole() + ")")
                 .toList();
         if (!others.isEmpty()) {
-            streams.err()
-                    .println("warning: " + principal + " keeps " + BulkChange.count(others.size(), "earlier binding")
-                            + ", whose rights the new token has too: " + String.join(", ", others)
-                            + ". To revoke earlier bindings, repeat the command with --replace.");
+            throw AccessErrors.hasOtherRights(principal, others);
         }
     }
 

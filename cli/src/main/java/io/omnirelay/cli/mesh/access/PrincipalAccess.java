@@ -2,7 +2,6 @@ package io.omnirelay.cli.mesh.access;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.AccessToken;
@@ -13,28 +12,22 @@ import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.ListTokensRequest;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.RevokeAccessRequest;
-import io.meshkit.v1.RevokeTokenRequest;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.RevocationReach;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
-import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Implements the {@code mesh access} commands that span several bindings and tokens: showing or revoking all access of
- * a principal, removing the expiry of its bindings, and listing the principals that may call an RPC. As in Kubernetes
+ * Implements the {@code mesh access} commands that span several bindings and tokens: showing the access of a
+ * principal, removing the expiry of its bindings, and listing the principals that may call an RPC. As in Kubernetes
  * RBAC, a principal is an authenticated identity, and a binding grants a role to a principal or group.
  */
 final class PrincipalAccess {
@@ -57,7 +50,7 @@ final class PrincipalAccess {
                 .toList();
     }
 
-    private static List<AccessToken> listTokens(MeshKitClient client, String principal) {
+    static List<AccessToken> listTokens(MeshKitClient client, String principal) {
         return client.access()
                 .tokens(ListTokensRequest.newBuilder().setPrincipal(principal).build())
                 .toList();
@@ -90,80 +83,6 @@ final class PrincipalAccess {
         Table<E>.Printer printer = table.printer(mesh.streams());
         rows.forEach(printer::add);
         printer.finish();
-    }
-
-    /** Revokes the principal's bindings and then its tokens, so that access ends as early as possible. */
-    int revokeAll(String principal, boolean force, MutationFlags flags) {
-        Streams streams = mesh.streams();
-        BulkChange.countAndAnnounce(
-                mesh,
-                session -> describeAccess(
-                        principal,
-                        listBindings(session.client(), principal).size(),
-                        listTokens(session.client(), principal).size()));
-        flags.confirm("revoke all access of", principal, streams);
-        // These are several mutations, which cannot share a request id.
-        MutationOptions options = flags.options().toBuilder().clearRequestId().build();
-        // Bindings are revoked at the primary region, and tokens in the selected one.
-        try (Session session = mesh.session();
-                Session home = session.withEndpoints(session.context().endpoints())) {
-            RevocationReach reach = new RevocationReach(home, streams);
-            String ownToken = home.client().quorum().whoAmI().getCredentialId();
-            int bindingCount = 0;
-            RegistryException bindingFailure = null;
-            try {
-                for (Binding binding : listBindings(session.client(), principal)) {
-                    session.call(
-                            AccessServiceGrpc.getRevokeAccessMethod(),
-                            RevokeAccessRequest.newBuilder()
-                                    .setId(binding.getId())
-                                    .setForce(force)
-                                    .build(),
-                            options);
-                    EarlierBindings.warnIfInSet(binding, streams);
-                    bindingCount++;
-                }
-            } catch (RegistryException e) {
-                // A refusal, such as that of removing the last administrator, must also spare the tokens.
-                if (!e.code().retryable()) {
-                    throw e;
-                }
-                bindingFailure = e;
-            }
-            List<String> tokenIds = new ArrayList<>();
-            listTokens(home.client(), principal).forEach(token -> tokenIds.add(token.getId()));
-            // The caller's own token goes last, because the other calls need it.
-            if (tokenIds.remove(ownToken)) {
-                if (bindingFailure == null) {
-                    tokenIds.add(ownToken);
-                } else {
-                    streams.note("your own token " + ownToken + " stays valid, so that you can repeat the command.");
-                }
-            }
-            for (String id : tokenIds) {
-                home.call(
-                        AccessServiceGrpc.getRevokeTokenMethod(),
-                        RevokeTokenRequest.newBuilder()
-                                .setId(id)
-                                .setForce(force)
-                                .build(),
-                        options);
-            }
-            streams.out()
-                    .println((flags.changesNothing() ? "dry run, would revoke " : "revoked ")
-                            + describeAccess(principal, bindingCount, tokenIds.size()));
-            reach.warn(RevocationReach.Target.MATCHING_CREDENTIALS, "access end", principal);
-            if (bindingFailure != null) {
-                streams.note("bindings of " + principal + " may remain. Repeat the command to revoke them.");
-                throw bindingFailure;
-            }
-            BulkChange.noteIfNone(bindingCount + tokenIds.size(), "bindings or tokens of " + principal, streams);
-        }
-        return 0;
-    }
-
-    private static String describeAccess(String principal, int bindings, int tokens) {
-        return BulkChange.count(bindings, "binding") + " and " + BulkChange.count(tokens, "token") + " of " + principal;
     }
 
     /**

@@ -30,6 +30,7 @@ import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -143,9 +144,14 @@ public final class TeamCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace",
-            description = "Revoke the principal's earlier bindings, so that all of its tokens have only this access."
-                    + " Default: add to them.")
+            description = "Revoke the principal's earlier bindings, so that all of its tokens have only this access.")
     boolean replace;
+
+    @Option(
+            names = "--add",
+            description =
+                    "Keep the principal's earlier bindings, so that all of its tokens have both. Without this or --replace, a principal that has other rights is refused.")
+    boolean add;
 
     @Option(names = "--dry-run", description = "Show the bindings that would result, without changing anything.")
     boolean dryRun;
@@ -185,6 +191,7 @@ public final class TeamCommand implements Callable<Integer> {
             IsolationChecks.checkBeforeGrant(session, templates, streams::note);
             boolean isRenewable = shouldBeRenewable();
             requireWritable(target);
+            requireNoOtherCredential(target, adminContext);
             // The expiry of a renewable token limits the access, so its bindings need none.
             List<Binding> rights = setRights(session, forPrincipal(session, templates, isRenewable ? null : validity));
             if (dryRun) {
@@ -209,17 +216,19 @@ public final class TeamCommand implements Callable<Integer> {
      */
     private List<Binding> setRights(Session session, List<Binding> bindings) {
         Streams streams = accessCommand.mesh.streams();
-        EarlierBindings earlier = EarlierBindings.find(session, principal, bindings, replace, streams);
-        if (replace) {
+        EarlierBindings earlier = EarlierBindings.find(session, principal, bindings, !add, streams);
+        if (!replace && !add) {
+            earlier.requireNoOtherRights(principal);
+        } else if (replace) {
             BulkChange.announce(
                     BulkChange.count(earlier.all().size(), "earlier binding") + " of " + principal, streams);
         }
         List<Binding> rights = new ArrayList<>(grant(session, bindings));
         EarlierBindings remaining = earlier.without(rights);
         if (replace) {
-            remaining.revoke(options(), streams);
+            remaining.revoke(options());
         } else {
-            remaining.warnOfOtherRights(principal, streams);
+
             rights.addAll(remaining.all());
         }
         return rights;
@@ -254,7 +263,6 @@ public final class TeamCommand implements Callable<Integer> {
 
     private boolean shouldBeRenewable() {
         if (renewable) {
-
             return true;
         }
         boolean readsConfig = accessKind == AccessKind.reader
@@ -277,6 +285,20 @@ public final class TeamCommand implements Callable<Integer> {
             ContextDirectory.checkWritable(target);
         } catch (IOException e) {
             throw AccessErrors.contextNotWritable(directory, e);
+        }
+    }
+
+    /** A repeated grant may replace the principal's own token, but nothing else. */
+    private void requireNoOtherCredential(Path target, ClientContext adminContext) {
+        boolean isOther = Files.exists(target.resolve("token")) || Files.exists(target.resolve("ca.pem"));
+        if (Files.exists(target.resolve("client.yaml"))) {
+            ClientContext existing = ClientContext.load(target);
+            isOther = existing.certificate() != null
+                    || !existing.name().equals(principal)
+                    || !existing.clusterId().equals(adminContext.clusterId());
+        }
+        if (isOther) {
+            throw AccessErrors.holdsAnotherCredential(directory, principal);
         }
     }
 
@@ -318,6 +340,9 @@ public final class TeamCommand implements Callable<Integer> {
     }
 
     private void checkOptions() {
+        if (replace && add) {
+            throw OptionValues.conflict("--replace", "--add");
+        }
         boolean onlyLocks =
                 scope.locks != null && scope.namespaces == null && scope.clusters == null && scope.configs == null;
         if (accessKind == null && !onlyLocks) {
@@ -351,7 +376,6 @@ public final class TeamCommand implements Callable<Integer> {
             return List.of(TeamBindings.acquireLocks(Texts.orEmpty(scope.locks)));
         }
         if (isApplication()) {
-
             return applicationBindings();
         }
         List<Binding> bindings = new ArrayList<>(TeamBindings.forScope(accessKind.role, scope));

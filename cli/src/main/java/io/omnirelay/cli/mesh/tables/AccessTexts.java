@@ -39,7 +39,7 @@ public final class AccessTexts {
     public static final Table<Binding> BINDINGS = Table.<Binding>builder()
             .text("ID", Binding::getId)
             .important("SUBJECT", AccessTexts::subject)
-            .text("ROLE", Binding::getRole)
+            .text("ROLE", AccessTexts::role)
             .prose("ONLY", AccessTexts::describeRestrictions)
             .important("EXPIRES", binding -> Names.format(binding.getExpiresAt()))
             .number("REVISION", binding -> binding.getMeta().getModRevision())
@@ -83,6 +83,11 @@ public final class AccessTexts {
             identity.getRightsList().forEach(printer::add);
             printer.finish();
         }
+    }
+
+    /** Returns the binding's role, or says that it blocks its principal. */
+    public static String role(Binding binding) {
+        return binding.getBlocked() ? "(blocked)" : binding.getRole();
     }
 
     /** Returns a sentence that says whether the token is renewable. */

@@ -77,7 +77,9 @@ public final class AccessChanges {
     private static String describeGrant(RegistryRecord record) {
         Binding binding = record.getBinding();
         String subject = binding.getGroup().isEmpty() ? binding.getPrincipal() : "group " + binding.getGroup();
-        return record.hasBinding() ? " (" + binding.getRole() + " for " + subject + ")" : "";
+        return record.hasBinding()
+                ? " (" + (binding.getBlocked() ? "block" : binding.getRole()) + " for " + subject + ")"
+                : "";
     }
 
     private static Message policyWithoutMeta(RegistryRecord record) {

@@ -93,6 +93,10 @@ public final class AccessChecks {
             case GROUP -> checkGroup("binding.group", binding.getGroup(), check);
             case SUBJECT_NOT_SET -> check.fail(AccessErrors.bindingWithoutSubject());
         }
+        if (binding.getBlocked()) {
+            Blocks.check(binding, check);
+            return;
+        }
         // Checks that a binding has lock names if and only if it has the built-in role for locks.
         LockRole.check(binding, check);
         check.id("binding.role", binding.getRole())

@@ -264,4 +264,17 @@ final class AccessErrors {
                 "token " + token.getId() + " is already renewable, and its renewal period cannot be changed",
                 "Issue a new token with the period that you need.");
     }
+
+    static ErrorDetail blockWithOtherFields() {
+        return Errors.invalid(
+                "binding.blocked",
+                "a binding that blocks must have a principal, and no role, restriction or expiry",
+                "Remove the other fields.");
+    }
+
+    static ErrorDetail blockBesideBinding(Binding binding) {
+        return Errors.precondition(
+                binding.getPrincipal() + " cannot be blocked while it has the binding " + binding.getId(),
+                "Revoke its bindings first, or run: omnirelay mesh access end PRINCIPAL");
+    }
 }

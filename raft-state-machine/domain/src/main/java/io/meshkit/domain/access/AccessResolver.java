@@ -61,6 +61,9 @@ public final class AccessResolver {
         if (caller.credential().getMethod().equals(Caller.JOIN_METHOD)) {
             return Grants.of(caller, grants, expiresAtMs);
         }
+        if (Blocks.isBlocked(view, caller.principal())) {
+            return Grants.invalid(caller, "the access of " + caller.principal() + " was ended");
+        }
         addGrants(view, BindingKind.byPrincipalPrefix(caller.principal()), scopeMax, grants);
         for (String group : new TreeSet<>(groups)) {
             addGrants(view, BindingKind.byGroupPrefix(group), scopeMax, grants);

@@ -68,7 +68,9 @@ public final class BindingHandlers {
             CommandContext context, GrantAccessRequest request, @Nullable Binding existingBinding) {
         Binding binding = withId(request.getBinding());
         String role = binding.getRole();
-        if (!AccessChecks.hasBuiltInRole(binding) && !ROLE.exists(context.view(), ROLE.ref(role))) {
+        if (!binding.getBlocked()
+                && !AccessChecks.hasBuiltInRole(binding)
+                && !ROLE.exists(context.view(), ROLE.ref(role))) {
             return Decision.refuse(AccessErrors.roleNotFound(role));
         }
         boolean unchanged = existingBinding != null && BINDING.sameContent(existingBinding, binding);
@@ -80,6 +82,11 @@ public final class BindingHandlers {
             if (refusal == null && existingBinding != null) {
                 refusal = Lockout.checkBindingChange(context, existingBinding, binding);
             }
+        }
+        if (refusal == null && binding.getBlocked()) {
+            refusal = Blocks.checkHasNoRights(context.view(), binding.getPrincipal());
+        } else if (refusal == null) {
+            Blocks.lift(context, binding);
         }
         return refusal == null ? Decision.put(binding) : Decision.refuse(refusal);
     }

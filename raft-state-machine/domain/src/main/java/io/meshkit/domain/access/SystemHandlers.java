@@ -83,6 +83,7 @@ public final class SystemHandlers {
                         .build();
             }
             RecordRef<Binding> ref = BINDING.ref(bindingWithId.getId());
+            Blocks.lift(context, bindingWithId);
             Binding current = BINDING.get(context.view(), ref);
             if (current == null) {
                 context.create(ref, bindingWithId);

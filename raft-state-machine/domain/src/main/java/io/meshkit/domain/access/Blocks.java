@@ -1,0 +1,59 @@
+package io.meshkit.domain.access;
+
+import static io.meshkit.domain.access.BindingKind.BINDING;
+
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.ErrorDetail;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bindings that block a principal. The registry cannot revoke a JWT, a certificate of another issuer or the
+ * membership of a group, so ending such a principal's access needs a record of its own.
+ */
+final class Blocks {
+    private Blocks() {}
+
+    static void check(Binding block, Check check) {
+        Binding.Builder others =
+                block.toBuilder().clearId().clearMeta().clearPrincipal().clearBlocked();
+        check.that(others.build().equals(Binding.getDefaultInstance()), AccessErrors::blockWithOtherFields);
+    }
+
+    static boolean isBlocked(StoreView view, String principal) {
+        return bindingsOf(view, principal).stream().anyMatch(Binding::getBlocked);
+    }
+
+    /** Returns an error if the principal still has rights of its own. Revoking those is checked for a lockout. */
+    static @Nullable ErrorDetail checkHasNoRights(StoreView view, String principal) {
+        return bindingsOf(view, principal).stream()
+                .filter(binding -> !binding.getBlocked())
+                .findFirst()
+                .map(AccessErrors::blockBesideBinding)
+                .orElse(null);
+    }
+
+    /** Removes the blocks of the principal to which the binding grants a role. */
+    static void lift(CommandContext context, Binding granted) {
+        if (!granted.hasPrincipal()) {
+            return;
+        }
+        for (Binding binding : bindingsOf(context.view(), granted.getPrincipal())) {
+            if (binding.getBlocked() && !binding.getId().equals(granted.getId())) {
+                context.remove(BINDING.refOf(binding), binding);
+            }
+        }
+    }
+
+    private static List<Binding> bindingsOf(StoreView view, String principal) {
+        return IndexScans.names(view, BindingKind.byPrincipalPrefix(principal)).stream()
+                .map(id -> BINDING.get(view, BINDING.ref(id)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+}
