@@ -1,5 +1,6 @@
 package io.omnirelay.cli;
 
+import io.omnirelay.cli.mesh.RecordWrite;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -131,6 +132,9 @@ final class CommandTree {
         CommandLine subcommand = new CommandLine(child, factory);
         if (child instanceof Class<?> type) {
             addBelow(subcommand, type, depth + 1);
+        } else {
+            CommandSpec spec = subcommand.getCommandSpec();
+            RecordWrite.configure(spec, spec.name().equals("update") ? RecordWrite.Verb.UPDATE : RecordWrite.Verb.PUT);
         }
         parent.addSubcommand(names(child, commandOf(child)).get(0), subcommand);
     }

@@ -3,6 +3,7 @@ package io.omnirelay.cli;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.records.HistoryCommand;
 import io.omnirelay.cli.mesh.records.RecordGroup;
 import io.omnirelay.cli.mesh.records.WatchCommand;
@@ -14,8 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Gives each {@link RecordGroup} the commands {@code watch} and {@code history}, and {@code create} if it has {@code
- * put}, unless it declares them itself. They work in the same way for every kind of record.
+ * Gives each {@link RecordGroup} the commands {@code watch} and {@code history}, and {@code create} and {@code update} if it has {@code put}, unless it declares them itself. They work in the same way for every kind of record.
  */
 final class SharedVerbs {
     private SharedVerbs() {}
@@ -28,6 +28,12 @@ final class SharedVerbs {
                 verbs.put(
                         "create",
                         "Creates a new " + group.noun() + ". Unlike put, it fails if the " + group.noun() + " exists.");
+            }
+            if (declaredNames.contains("put") && group != RecordGroup.CONFIG) {
+                verbs.put(
+                        "update",
+                        "Changes the specified fields of a " + group.noun()
+                                + ", and keeps the others. A list is replaced, and labels are merged.");
             }
             verbs.put("watch", WatchCommand.description(group));
             verbs.put("history", HistoryCommand.description(group));
@@ -42,21 +48,33 @@ final class SharedVerbs {
         return switch (name) {
             case "watch" -> WatchCommand.of(group);
             case "history" -> HistoryCommand.of(group);
-            case "create" -> createOnly(put.get());
+            case "create" -> createOnly(asVerb(put.get(), RecordWrite.Verb.CREATE));
+            case "update" -> asVerb(put.get(), RecordWrite.Verb.UPDATE);
             default -> throw new IllegalArgumentException(name);
         };
     }
 
     /** Replaces the registry's hint for an existing record, which refers to a request field that the user did not set. */
     static ErrorDetail withHintToPut(ErrorDetail detail, CommandSpec command) {
-        boolean hasPut = command.name().equals("create")
+        boolean hasPut = List.of("create", "put").contains(command.name())
                 && command.mixins().values().stream()
                         .anyMatch(mixin -> mixin.userObject() instanceof MutationFlags flags && flags.createsOnly);
         return hasPut && detail.getCode().equals(ErrorCode.ALREADY_EXISTS.name())
                 ? detail.toBuilder()
-                        .setHint("To replace it, use put instead of create.")
+                        .setHint(
+                                command.mixins().values().stream()
+                                                .anyMatch(mixin -> mixin.userObject() instanceof RecordWrite)
+                                        ? "To change it, use update. To replace it, use put --replace."
+                                        : "To replace it, use put instead of create.")
                         .build()
                 : detail;
+    }
+
+    private static CommandLine asVerb(CommandLine put, RecordWrite.Verb verb) {
+        RecordWrite.configure(put.getCommandSpec(), verb);
+        // The notes of put are about replacing a record.
+        put.getCommandSpec().usageMessage().footer(new String[0]);
+        return put;
     }
 
     private static CommandLine createOnly(CommandLine put) {
@@ -65,8 +83,6 @@ final class SharedVerbs {
                 flags.createsOnly = true;
             }
         }
-        // The notes of put are about replacing a record.
-        put.getCommandSpec().usageMessage().footer(new String[0]);
         return put;
     }
 }

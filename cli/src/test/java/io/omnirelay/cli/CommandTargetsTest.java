@@ -42,8 +42,8 @@ class CommandTargetsTest extends GrantedCredentials {
 
     /** These commands store such an argument in the one record that they write. */
     private static final Pattern STORING =
-            Pattern.compile("mesh (services (create|put|restrict)|access (bindings|tokens) create"
-                    + "|bootstrap (issue-token|join|policies (create|put)))");
+            Pattern.compile("mesh (services (create|put|update|restrict)|access (bindings|tokens) (create|update)"
+                    + "|bootstrap (issue-token|join|policies (create|put|update)))");
 
     /**
      * A command that changes many records.
@@ -100,7 +100,7 @@ class CommandTargetsTest extends GrantedCredentials {
                         "mesh peers create p-2 --zone many",
                         "mesh peers create p-3 --zone other",
                         "mesh peers create d-1 --role many",
-                        "mesh peers drain d-1 --yes",
+                        "mesh peers drain -l role=many --yes",
                         "mesh peers create q-1 --role many",
                         "mesh peers quarantine q-1 --yes",
                         "mesh shards create many --count 3",
@@ -222,13 +222,17 @@ class CommandTargetsTest extends GrantedCredentials {
     }
 
     @Test
-    void grant_toAFormerOperator_showsTheEarlierRights_andCanReplaceThem() {
+    void grant_toAFormerOperator_isRefused_unlessItAddsOrReplaces() {
         grant("colleague", "--as operator");
         String[] write = words("mesh peers create by-colleague");
 
-        Cli.Result added = grant("colleague", "--as reader");
+        Cli.Result refused = grant("colleague", "--as reader");
+        assertThat(refused.exitCode()).isEqualTo(6);
+        assertThat(refused.err()).contains("(mesh.operate)", "--replace", "--add");
+        assertThat(bindings("colleague")).hasSize(1);
+
+        Cli.Result added = grant("colleague", "--as reader --add");
         assertThat(added.out()).contains("mesh.operate", "mesh.read");
-        assertThat(added.err()).contains("keeps 1 earlier binding", "(mesh.operate)", "--replace");
 
         Cli.Result dryRun = grant("colleague", "--as auditor --replace --dry-run");
         assertThat(dryRun.err()).contains("This affects 2 earlier bindings");

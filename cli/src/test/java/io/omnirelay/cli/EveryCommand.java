@@ -66,6 +66,11 @@ final class EveryCommand {
             "mesh bootstrap issue-token --role gateway",
             "mesh bootstrap revoke-token j --yes",
             "mesh bootstrap revoke-certificate 4a --yes",
+            "mesh access roles update r --permission mesh.operate:CordonPeer",
+            "mesh access bindings update b --principal p --role mesh.read",
+            "mesh quotas create n --shards-max 1",
+            "mesh quotas put n --shards-max 1",
+            "mesh policies update p --rpc DrainPeer --require-reason",
             "mesh policies put p --rpc DrainPeer --require-reason");
 
     /** Those that reach no rpc of their own. FILE is no quorum's directory. */

@@ -87,6 +87,7 @@ class LimitedTeamTest extends GrantedCredentials {
         String[] apply = {"mesh", "apply", "-f", file.toString(), "--set", "ci", "--prune"};
         as("ci").ok(apply);
         assertThat(grant("narrow", "--as reader --config ci.a").exitCode()).isZero();
+        Files.delete(file);
         as("narrow").ok("mesh", "export", "--for-git", "-o", file.toString());
         assertThat(Files.readString(file)).doesNotContain("peers");
 
@@ -121,7 +122,8 @@ class LimitedTeamTest extends GrantedCredentials {
                 .doesNotContain("clusters");
         assertThat(as("app").ok("mesh", "services", "list")).contains("payments");
 
-        assertThat(grant("app", "--as reader --config payments*").exitCode()).isZero();
+        assertThat(grant("app", "--as reader --config payments* --add").exitCode())
+                .isZero();
         assertThat(as("app").run("mesh", "peers", "history", "payments-1").exitCode())
                 .isEqualTo(3);
         assertThat(as("app")

@@ -99,6 +99,7 @@ class OptionNamesTest {
                 fields.removeIf(field -> field.equals("options.requestId")
                                 && !option.longestName().equals("--request-id")
                         || field.endsWith("updateMask")
+                        || field.equals("mergePaths")
                         // It is the current time, and not the value of an option.
                         || field.equals("expiresAfter"));
                 if (!fields.isEmpty()) {

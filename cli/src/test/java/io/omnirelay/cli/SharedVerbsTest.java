@@ -109,7 +109,7 @@ class SharedVerbsTest extends GrantedCredentials {
         admin.ok(create);
         Cli.Result again = admin.run(create);
         assertThat(again.exitCode()).isEqualTo(5);
-        assertThat(again.err()).contains("use put instead");
+        assertThat(again.err()).contains("use put");
         admin.ok((pattern.formatted("put") + " " + options).split(" "));
 
         assertThat(admin.ok(pattern.formatted("history").split(" "))).contains("operator/admin");

@@ -69,7 +69,7 @@ class TokenRenewalTest extends GrantedCredentials {
     void backupSave_renewsATokenThatIsDue() {
         grant("backup", "--as reader --for 1h");
 
-        assertRenews("backup", "mesh", "backup", "save", "" + state.resolve("hourly.backup"));
+        assertRenews("backup", "mesh", "backup", "save", "--without-tokens", "" + state.resolve("hourly.backup"));
     }
 
     @Test
@@ -97,7 +97,7 @@ class TokenRenewalTest extends GrantedCredentials {
                         "" + state.resolve("other"));
 
         assertThat(result.exitCode()).isEqualTo(ErrorCode.FORBIDDEN.exitCode());
-        assertThat(result.err()).contains("mesh.admin").doesNotContain("Upgrade");
+        assertThat(result.err()).contains("an administrator").doesNotContain("Upgrade");
     }
 
     private void assertRenews(String principal, String... command) {

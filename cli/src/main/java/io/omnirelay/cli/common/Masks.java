@@ -4,7 +4,11 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.FailoverPolicy;
+import io.meshkit.v1.PeerHealth;
 import io.meshkit.v1.RecordMeta;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -18,18 +22,23 @@ public final class Masks {
             Set.of("state", "admin_state", "quarantined", "status", "lease");
 
     private final TreeSet<String> paths = new TreeSet<>();
+    private final TreeSet<String> mergePaths = new TreeSet<>();
 
-    /** Starts with every field that the record sets, except its id. */
+    /** Starts with every field that the record sets, except its id. Maps and nested messages are merged. */
     public Masks(Message record) {
-        for (FieldDescriptor field : record.getAllFields().keySet()) {
-            if (field.getName().equals("meta")) {
-                RecordMeta meta = (RecordMeta) record.getField(field);
-                add("meta.labels", meta.getLabelsCount() > 0 ? meta : null);
-                add("meta.annotations", meta.getAnnotationsCount() > 0 ? meta : null);
+        record.getAllFields().forEach((field, value) -> {
+            if (value instanceof RecordMeta meta) {
+                meta.getLabelsMap().keySet().forEach(key -> mergePaths.add("meta.labels." + key));
+                meta.getAnnotationsMap().keySet().forEach(key -> mergePaths.add("meta.annotations." + key));
+            } else if (value instanceof FailoverPolicy || value instanceof PeerHealth) {
+                ((Message) value)
+                        .getAllFields()
+                        .keySet()
+                        .forEach(nested -> mergePaths.add(field.getName() + "." + nested.getName()));
             } else if (!field.getName().equals("id")) {
                 paths.add(field.getName());
             }
-        }
+        });
     }
 
     /** Returns a mask of the fields that differ, except those that separate RPCs change. */
@@ -64,19 +73,27 @@ public final class Masks {
         return this;
     }
 
-    public boolean isEmpty() {
-        return paths.isEmpty();
+    /** Adds nested paths. One that has no value in the record is removed. */
+    public Masks merge(List<String> nestedPaths) {
+        mergePaths.addAll(nestedPaths);
+        return this;
+    }
+
+    public List<String> mergePaths() {
+        return List.copyOf(mergePaths);
     }
 
     /**
-     * Returns the mask.
+     * Returns the mask, or empty if there are only paths to merge.
      *
-     * @throws RegistryException INVALID_REQUEST if it is empty
+     * @throws RegistryException INVALID_REQUEST if there is nothing to update
      */
-    public FieldMask build() {
-        if (paths.isEmpty()) {
+    public Optional<FieldMask> build() {
+        if (paths.isEmpty() && mergePaths.isEmpty()) {
             throw CommonErrors.nothingToUpdate();
         }
-        return FieldMask.newBuilder().addAllPaths(paths).build();
+        return paths.isEmpty()
+                ? Optional.empty()
+                : Optional.of(FieldMask.newBuilder().addAllPaths(paths).build());
     }
 }

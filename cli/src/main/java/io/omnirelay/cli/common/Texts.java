@@ -43,4 +43,11 @@ public final class Texts {
         }
         MessageReader.readFile(file, streams.in(), builder);
     }
+
+    /** Replaces a list field with an option's values, if the option was given. */
+    public static void replace(Message.Builder record, String field, @Nullable List<String> values) {
+        if (values != null) {
+            record.setField(record.getDescriptorForType().findFieldByName(field), values);
+        }
+    }
 }

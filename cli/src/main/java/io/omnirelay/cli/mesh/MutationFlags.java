@@ -1,7 +1,9 @@
 package io.omnirelay.cli.mesh;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RecordMeta;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
@@ -70,6 +72,14 @@ public final class MutationFlags {
                 .setRequestApproval(requestApproval)
                 .setApprovalId(approval)
                 .build();
+    }
+
+    /** Returns options that make a read-modify-write fail if the record has changed since it was read. */
+    public MutationOptions optionsIfUnchanged(RecordMeta read) {
+        // A command that is repeated with its request id must send the same precondition.
+        return ifMatch.isEmpty() && requestId.isEmpty() && read.getModRevision() > 0
+                ? options().toBuilder().setIfMatch(Etags.etagOf(read)).build()
+                : options();
     }
 
     /** Returns true for a dry run or an approval request, neither of which applies the change. */

@@ -28,7 +28,7 @@ import picocli.CommandLine.ParentCommand;
         exitCodeList = {
             "0:All nodes answered, and those at the same revision have the same hashes.",
             "1:The hashes differ: the state has diverged.",
-            "9:A node did not answer; those at the same revision agree."
+            "9:A node did not answer, or no two nodes were at the same revision."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class HashCommand implements Callable<Integer> {
@@ -77,6 +77,9 @@ final class HashCommand implements Callable<Integer> {
             }
             if (!result.failures().isEmpty()) {
                 throw result.failures().getFirst();
+            }
+            if (result.comparedNone()) {
+                throw QuorumErrors.hashesNotCompared();
             }
             return 0;
         }

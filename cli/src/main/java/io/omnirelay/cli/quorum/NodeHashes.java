@@ -72,6 +72,11 @@ record NodeHashes(List<NodeHash> hashes, List<RegistryException> failures) {
         return hashes.stream().mapToLong(NodeHash::revision).distinct().count() <= 1;
     }
 
+    boolean comparedNone() {
+        return hashes.size() > 1
+                && hashes.stream().mapToLong(NodeHash::revision).distinct().count() == hashes.size();
+    }
+
     boolean diverged() {
         return hashes.stream().anyMatch(hash -> hashes.stream().anyMatch(hash::contradicts));
     }

@@ -409,4 +409,11 @@ final class QuorumErrors {
     private static String specifyOneOf(Collection<String> choices) {
         return "Specify one of " + String.join(", ", choices) + ".";
     }
+
+    static RegistryException hashesNotCompared() {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "no hashes were compared, because each node was at another revision",
+                "Retry when there are fewer writes.");
+    }
 }

@@ -32,7 +32,7 @@ record Viewer(Browser browser, String page) implements AutoCloseable {
             context = directory.resolve(principal + "-" + i);
             List<String> command = new ArrayList<>(List.of("mesh", "access", "grant", principal));
             command.addAll(List.of(grants[i].split(" ")));
-            command.addAll(List.of("--context-out", context.toString()));
+            command.addAll(List.of("--add", "--context-out", context.toString()));
             cli.ok(command.toArray(String[]::new));
         }
         return Files.readString(context.resolve("token"));

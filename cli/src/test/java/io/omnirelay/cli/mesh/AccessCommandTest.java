@@ -493,7 +493,7 @@ class AccessCommandTest {
                 .startsWith("error: INVALID_REQUEST: ")
                 .contains("hint: ")
                 .contains(expected);
-        assertThat(registry.calls()).isEmpty();
+        assertThat(registry.calls()).allMatch(call -> call.method().startsWith("Get"));
     }
 
     @ParameterizedTest

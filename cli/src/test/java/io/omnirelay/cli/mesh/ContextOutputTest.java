@@ -51,9 +51,10 @@ class ContextOutputTest extends CommandFixture {
     @Test
     void refusedGrant_keepsAnEarlierContext() {
         Path target = grantedContext();
+        assertThat(grant("second", target).err()).contains("holds a credential other than that of second");
         refuse("GrantAccess");
 
-        assertThat(grant("second", target).exitCode()).isEqualTo(3);
+        assertThat(grant("first", target).exitCode()).isEqualTo(3);
         assertThat(ClientContext.load(target).name()).isEqualTo("first");
         assertThat(target.toFile().list()).containsExactlyInAnyOrder("ca.pem", "client.yaml", "token");
     }

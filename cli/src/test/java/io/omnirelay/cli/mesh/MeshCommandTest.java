@@ -374,7 +374,8 @@ class MeshCommandTest {
         out("mesh", "peers", "update", "a", "--zone", "", "--label", "k=v");
         UpdatePeerRequest request =
                 (UpdatePeerRequest) registry.requests("UpdatePeer").get(0);
-        assertThat(request.getUpdateMask().getPathsList()).containsExactly("meta.labels", "zone");
+        assertThat(request.getUpdateMask().getPathsList()).containsExactly("zone");
+        assertThat(request.getMergePathsList()).containsExactly("meta.labels.k");
         assertThat(request.getPeer().getMeta().getLabelsMap()).containsEntry("k", "v");
     }
 

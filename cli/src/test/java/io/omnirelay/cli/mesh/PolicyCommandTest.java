@@ -87,7 +87,7 @@ class PolicyCommandTest {
     }
 
     @Test
-    void put_coveringAutomaticCalls_warnsAboutThoseInItsScope() {
+    void put_coveringAutomaticCalls_isRefusedForThoseInItsScope() {
         registry.on(
                 "PutActionPolicy",
                 q -> ActionPolicyMutationResponse.newBuilder()
@@ -97,8 +97,10 @@ class PolicyCommandTest {
 
         Cli.Result result = run(put + "* --namespace n");
 
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.err()).contains("warning:", "RegisterWorker").doesNotContain("RegisterPeer", "Campaign");
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(6);
+        assertThat(result.err())
+                .contains("--allow-lockout", "RegisterWorker")
+                .doesNotContain("RegisterPeer", "Campaign");
         assertThat(run(put + "Register* --cluster c").err()).contains("automatically: RegisterPeer.");
         assertThat(run(put + "AssignShard,SetShardStatus,DeleteShard").err()).isEmpty();
     }

@@ -51,8 +51,13 @@ public final class MessageReader {
      * @throws io.meshkit.api.RegistryException INVALID_REQUEST with the position of each error
      */
     public static <B extends Message.Builder> B readFile(String file, InputStream standardInput, B target) {
+        return readFile(file, YamlText.parse(file, YamlText.read(file, standardInput)), target);
+    }
+
+    /** Merges the parsed file into the builder. Lists are replaced, and maps and nested messages are merged. */
+    public static <B extends Message.Builder> B readFile(String file, Node content, B target) {
         Faults faults = new Faults(file);
-        new MessageReader(faults).read(YamlText.parse(file, YamlText.read(file, standardInput)), "", target);
+        new MessageReader(faults).read(content, "", target);
         faults.throwIfAny();
         return target;
     }
@@ -86,7 +91,7 @@ public final class MessageReader {
         return entry.getKeyNode() instanceof ScalarNode scalar ? scalar.getValue() : "?";
     }
 
-    private static @Nullable FieldDescriptor findField(Message.Builder message, String name) {
+    public static @Nullable FieldDescriptor findField(Message.Builder message, String name) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.getJsonName().equals(name) || field.getName().equals(name)) {
                 return field;
@@ -95,7 +100,7 @@ public final class MessageReader {
         return null;
     }
 
-    private static List<String> fieldNames(Message.Builder message) {
+    public static List<String> fieldNames(Message.Builder message) {
         return message.getDescriptorForType().getFields().stream()
                 .map(FieldDescriptor::getJsonName)
                 .toList();
@@ -113,6 +118,7 @@ public final class MessageReader {
                 return;
             }
             List<Node> items = sequence.getValue();
+            target.clearField(field);
             for (int i = 0; i < items.size(); i++) {
                 Object value = readValue(items.get(i), path + "[" + i + "]", field, target);
                 if (value != null) {
@@ -228,7 +234,8 @@ public final class MessageReader {
                             + field.getMessageType().getName());
             return null;
         }
-        Message.Builder builder = parent.newBuilderForField(field);
+        Message.Builder builder =
+                field.isRepeated() ? parent.newBuilderForField(field) : ((Message) parent.getField(field)).toBuilder();
         read(node, path, builder);
         return builder.build();
     }

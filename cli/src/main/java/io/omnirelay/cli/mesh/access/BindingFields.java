@@ -4,7 +4,6 @@ import io.meshkit.v1.Binding;
 import io.omnirelay.cli.common.RegistryClock;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -102,15 +101,13 @@ final class BindingFields {
      *
      * @param clock the registry's clock, for resolving a relative expiry
      */
-    Binding toBinding(Streams streams, RegistryClock clock) {
+    void applyTo(Binding.Builder binding, RegistryClock clock) {
         if (principal != null && group != null) {
             throw OptionValues.conflict("--principal", "--group");
         }
         if (scope.hasAllConfigs()) {
             throw AccessErrors.configPatternWithoutPrefix();
         }
-        Binding.Builder binding = Binding.newBuilder();
-        Texts.merge(file, binding, streams);
         if (id != null) {
             binding.setId(id);
         }
@@ -123,21 +120,25 @@ final class BindingFields {
         if (role != null) {
             binding.setRole(role);
         }
-        binding.addAllNamespaces(Texts.orEmpty(scope.namespaces));
-        binding.addAllClusters(Texts.orEmpty(scope.clusters));
-        binding.addAllConfigs(Texts.orEmpty(scope.configs));
-        binding.addAllLocks(Texts.orEmpty(scope.locks));
-        binding.addAllPeerRoles(Texts.orEmpty(peerRoles));
+        Texts.replace(binding, "namespaces", scope.namespaces);
+        Texts.replace(binding, "clusters", scope.clusters);
+        Texts.replace(binding, "configs", scope.configs);
+        Texts.replace(binding, "locks", scope.locks);
+        Texts.replace(binding, "peer_roles", peerRoles);
         if (selector != null) {
             binding.setLabelSelector(selector);
         }
-        binding.addAllVerbs(Texts.orEmpty(rpcs));
+        Texts.replace(binding, "verbs", rpcs);
         if (expiresAt != null) {
             binding.setExpiresAt(clock.parseFutureTime("--expires-at", expiresAt));
         }
         if (labels != null) {
             binding.getMetaBuilder().putAllLabels(labels);
         }
+    }
+
+    /** Checks that the binding is complete. */
+    static Binding complete(Binding.Builder binding) {
         if (binding.getSubjectCase() == Binding.SubjectCase.SUBJECT_NOT_SET) {
             throw OptionValues.missing("--principal", "--principal or --group");
         }

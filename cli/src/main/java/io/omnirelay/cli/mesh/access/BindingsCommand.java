@@ -8,12 +8,15 @@ import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.RevokeAccessRequest;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.doctor.IsolationChecks;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
+import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -74,24 +77,54 @@ public final class BindingsCommand {
 
     @Command(
             name = "create",
-            description = "Grants a role to a principal or group; replaces any binding with the same id.")
+            description =
+                    "Grants a role to a principal or group. With the id of an existing binding, it refuses to drop a restriction or an expiry, unless --replace is set.")
     int grant(
             @Mixin BindingFields fields,
             @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
+            @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
+        return write(Binding.newBuilder(), fields, force, write, flags);
+    }
+
+    @Command(
+            description =
+                    "Changes the specified fields of a binding, and keeps the others. A list is replaced, and labels are merged.")
+    int update(
+            @Parameters(paramLabel = "ID", description = ID_HELP) String id,
+            @Mixin BindingFields fields,
+            @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
+            @Mixin RecordWrite write,
+            @Mixin MutationFlags flags) {
+        return write(Binding.newBuilder().setId(id), fields, force, write, flags);
+    }
+
+    private int write(
+            Binding.Builder named, BindingFields fields, boolean force, RecordWrite write, MutationFlags flags) {
+        Streams streams = access.mesh.streams();
         try (Session session = access.mesh.session()) {
-            Binding binding = fields.toBinding(access.mesh.streams(), session.clock());
+            var prepared = write.prepare(
+                    session,
+                    streams,
+                    RecordAdapters.BINDING,
+                    named,
+                    fields.file,
+                    binding -> fields.applyTo(binding, session.clock()),
+                    flags);
+            Binding binding = BindingFields.complete(prepared.record());
             // Warns or fails if a service selects its peers by labels alone, which would defeat a --peer-role
             // restriction.
-            IsolationChecks.checkBeforeGrant(session, List.of(binding), access.mesh.streams()::note);
-            access.mesh.mutate(
-                    session,
-                    AccessServiceGrpc.getGrantAccessMethod(),
-                    GrantAccessRequest.newBuilder()
-                            .setBinding(binding)
-                            .setForce(force)
-                            .build(),
-                    flags);
+            IsolationChecks.checkBeforeGrant(session, List.of(binding), streams::note);
+            var method = AccessServiceGrpc.getGrantAccessMethod();
+            access.mesh.printMutation(
+                    method,
+                    session.call(
+                            method,
+                            GrantAccessRequest.newBuilder()
+                                    .setBinding(binding)
+                                    .setForce(force)
+                                    .build(),
+                            prepared.options()));
         }
         return 0;
     }
@@ -107,7 +140,6 @@ public final class BindingsCommand {
         return access.mesh.mutate(
                 AccessServiceGrpc.getRevokeAccessMethod(),
                 RevokeAccessRequest.newBuilder().setId(id).setForce(force).build(),
-                flags,
-                response -> EarlierBindings.warnIfInSet(response.getBinding(), access.mesh.streams()));
+                flags);
     }
 }

@@ -8,12 +8,16 @@ import io.meshkit.v1.ListRolesRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutRoleRequest;
 import io.meshkit.v1.Role;
+import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +67,9 @@ public final class RolesCommand {
                 GetRoleResponse::getRole);
     }
 
-    @Command(description = "Creates or replaces a role.")
+    @Command(
+            description =
+                    "Creates or replaces a role. It refuses to reset settings that are not specified, unless --replace is set.")
     int put(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(
@@ -84,24 +90,40 @@ public final class RolesCommand {
                     @Nullable
                     String file,
             @Option(names = "--force", description = FORCE_HELP) boolean force,
+            @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
-        Role.Builder role = Role.newBuilder();
-        Texts.merge(file, role, access.mesh.streams());
-        role.setName(name);
-        Texts.orEmpty(permissions).forEach(text -> role.addPermissions(AccessTexts.parsePermission(text)));
-        if (description != null) {
-            role.setDescription(description);
+        try (Session session = access.mesh.session()) {
+            var prepared = write.prepare(
+                    session,
+                    access.mesh.streams(),
+                    RecordAdapters.ROLE,
+                    Role.newBuilder().setName(name),
+                    file,
+                    role -> {
+                        if (permissions != null) {
+                            role.clearPermissions();
+                            permissions.forEach(text -> role.addPermissions(AccessTexts.parsePermission(text)));
+                        }
+                        Optional.ofNullable(description).ifPresent(role::setDescription);
+                        Optional.ofNullable(labels)
+                                .ifPresent(given -> role.getMetaBuilder().putAllLabels(given));
+                    },
+                    flags);
+            if (prepared.record().getPermissionsCount() == 0) {
+                throw AccessErrors.roleWithoutPermissions(name);
+            }
+            var method = AccessServiceGrpc.getPutRoleMethod();
+            access.mesh.printMutation(
+                    method,
+                    session.call(
+                            method,
+                            PutRoleRequest.newBuilder()
+                                    .setRole(prepared.record())
+                                    .setForce(force)
+                                    .build(),
+                            prepared.options()));
         }
-        if (labels != null) {
-            role.getMetaBuilder().putAllLabels(labels);
-        }
-        if (role.getPermissionsCount() == 0) {
-            throw AccessErrors.roleWithoutPermissions(name);
-        }
-        return access.mesh.mutate(
-                AccessServiceGrpc.getPutRoleMethod(),
-                PutRoleRequest.newBuilder().setRole(role).setForce(force).build(),
-                flags);
+        return 0;
     }
 
     @Command(description = "Deletes a role.")

@@ -8,12 +8,16 @@ import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.ListIssuingPoliciesRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutIssuingPolicyRequest;
+import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.tables.BootstrapTexts;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,14 +121,37 @@ public final class IssuingPoliciesCommand {
     int put(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Mixin Fields fields,
+            @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
-        IssuingPolicy.Builder policy = IssuingPolicy.newBuilder()
-                .setName(name)
-                .addAllSpiffeIds(Texts.orEmpty(fields.spiffeIds))
-                .addAllRoles(Texts.orEmpty(fields.roles))
-                .addAllClusterIds(Texts.orEmpty(fields.clusters))
-                .addAllEnvironments(Texts.orEmpty(fields.environments))
-                .setDescription(Texts.orEmpty(fields.description));
+        try (Session session = bootstrap.mesh.session()) {
+            var prepared = write.prepare(
+                    session,
+                    bootstrap.mesh.streams(),
+                    RecordAdapters.ISSUING_POLICY,
+                    IssuingPolicy.newBuilder().setName(name),
+                    null,
+                    policy -> apply(fields, policy),
+                    flags);
+
+            var method = BootstrapServiceGrpc.getPutIssuingPolicyMethod();
+            bootstrap.mesh.printMutation(
+                    method,
+                    session.call(
+                            method,
+                            PutIssuingPolicyRequest.newBuilder()
+                                    .setIssuingPolicy(prepared.record())
+                                    .build(),
+                            prepared.options()));
+        }
+        return 0;
+    }
+
+    private static void apply(Fields fields, IssuingPolicy.Builder policy) {
+        Texts.replace(policy, "spiffe_ids", fields.spiffeIds);
+        Texts.replace(policy, "roles", fields.roles);
+        Texts.replace(policy, "cluster_ids", fields.clusters);
+        Texts.replace(policy, "environments", fields.environments);
+        Optional.ofNullable(fields.description).ifPresent(policy::setDescription);
         if (fields.ttlMax != null) {
             policy.setTokenTtlMax(Texts.duration("--ttl-max", fields.ttlMax));
         }
@@ -138,10 +165,6 @@ public final class IssuingPoliciesCommand {
             }
             policy.setTokenUsesMax(fields.usesMax);
         }
-        return bootstrap.mesh.mutate(
-                BootstrapServiceGrpc.getPutIssuingPolicyMethod(),
-                PutIssuingPolicyRequest.newBuilder().setIssuingPolicy(policy).build(),
-                flags);
     }
 
     @Command(description = "Deletes an issuing policy. When none is left, only the built-in limits apply.")

@@ -109,9 +109,6 @@ final class ClusterFields {
         // The mask has the fields that are set in the cluster, plus each option below that is not null.
         Masks mask = new Masks(cluster);
         mask.add("region", region).add("state", state).add("priority", priority).add("owners", owners);
-        mask.add("dependencies", dependencies)
-                .add("replication_endpoints", endpoints)
-                .add("ready", ready);
-        return mask.add("meta.labels", labels);
+        return mask.add("dependencies", dependencies).add("ready", ready);
     }
 }

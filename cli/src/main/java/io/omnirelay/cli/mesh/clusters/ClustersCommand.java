@@ -13,10 +13,13 @@ import io.meshkit.v1.DemoteClusterRequest;
 import io.meshkit.v1.GetClusterRequest;
 import io.meshkit.v1.GetClusterResponse;
 import io.meshkit.v1.ListClustersRequest;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PromoteClusterRequest;
 import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.ReplicationEndpoint;
 import io.meshkit.v1.UpdateClusterRequest;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Masks;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
@@ -24,10 +27,12 @@ import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.Removals;
 import io.omnirelay.cli.mesh.SortFlag;
 import io.omnirelay.cli.mesh.WatchFlag;
 import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.mesh.watch.WatchedKind;
+import io.omnirelay.cli.ops.imports.RecordClient;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -124,30 +129,51 @@ public final class ClustersCommand {
         CreateClusterRequest.Builder request =
                 CreateClusterRequest.newBuilder().setCluster(fields.toCluster(id, mesh.streams()));
         failover.applyTo(request.getClusterBuilder());
-        return write(ClusterServiceGrpc.getCreateClusterMethod(), request.build(), request.getCluster(), flags);
+        return write(
+                ClusterServiceGrpc.getCreateClusterMethod(), request.build(), request.getCluster(), flags.options());
     }
 
-    @Command(description = "Updates the specified fields of a cluster. Requires --ticket.")
+    @Command(
+            description =
+                    "Changes the specified fields of a cluster, and keeps the others. Labels and endpoints are merged. Requires --ticket.")
     int update(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin ClusterFields fields,
             @Mixin FailoverFields failover,
+            @Mixin Removals removals,
             @Mixin MutationFlags flags) {
         Cluster cluster = fields.toCluster(id, mesh.streams());
         UpdateClusterRequest.Builder request = UpdateClusterRequest.newBuilder().setCluster(cluster);
-        request.addAllMergePaths(failover.applyTo(request.getClusterBuilder()));
-        Masks mask = fields.updateMask(cluster);
-        if (!mask.isEmpty() || request.getMergePathsCount() == 0) {
-            request.setUpdateMask(mask.build());
+        Masks mask = fields.updateMask(cluster)
+                .merge(failover.applyTo(request.getClusterBuilder()))
+                .merge(removals.labelPaths());
+        MutationOptions options = flags.options();
+        if (removals.changesEndpoints(cluster.getReplicationEndpointsList())) {
+            try (Session session = mesh.session()) {
+                Cluster current = (Cluster) new RecordClient(session).fetch(RecordAdapters.CLUSTER, cluster);
+                request.getClusterBuilder()
+                        .clearReplicationEndpoints()
+                        .addAllReplicationEndpoints(removals.mergeEndpoints(
+                                current.getReplicationEndpointsList(),
+                                cluster.getReplicationEndpointsList(),
+                                ReplicationEndpoint::getTransport));
+                mask.add("replication_endpoints", current);
+                options = flags.optionsIfUnchanged(current.getMeta());
+            }
         }
-        return write(ClusterServiceGrpc.getUpdateClusterMethod(), request.build(), request.getCluster(), flags);
+        mask.build().ifPresent(request::setUpdateMask);
+        request.addAllMergePaths(mask.mergePaths());
+        return write(ClusterServiceGrpc.getUpdateClusterMethod(), request.build(), request.getCluster(), options);
     }
 
     /** Sends the request. If it sets a failover policy, also prints what would keep that policy from working. */
     private <Q extends Message> int write(
-            MethodDescriptor<Q, ClusterMutationResponse> method, Q request, Cluster givenFields, MutationFlags flags) {
+            MethodDescriptor<Q, ClusterMutationResponse> method,
+            Q request,
+            Cluster givenFields,
+            MutationOptions options) {
         try (Session session = mesh.session()) {
-            ClusterMutationResponse response = session.call(method, request, flags.options());
+            ClusterMutationResponse response = session.call(method, request, options);
             mesh.printMutation(method, response);
             if (givenFields.hasFailoverPolicy()
                     && FailoverChecks.hasAutomaticMode(response.getCluster())
@@ -188,9 +214,9 @@ public final class ClustersCommand {
                                     + " promoted cluster.")
                     @Nullable
                     List<String> demotedIds,
-            @Mixin RegionPromotion.PauseFlag pause,
+            @Mixin RegionPromotion.PlannedFlags planned,
             @Mixin MutationFlags flags) {
-        PromoteRegionRequest request = pause.request()
+        PromoteRegionRequest request = planned.request()
                 .setRegion(id)
                 .setForce(force)
                 .setExpectedFailoverEpoch(failover.expectedEpoch)
@@ -230,11 +256,11 @@ public final class ClustersCommand {
                 "A failback reverses the last failover, even if that was a failback. In scripts, use promote"
                         + " REGION instead."
             })
-    int failback(@Mixin RegionPromotion.PauseFlag pause, @Mixin MutationFlags flags) {
+    int failback(@Mixin RegionPromotion.PlannedFlags planned, @Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             RegionPromotion promotion = new RegionPromotion(mesh, sessions, flags);
             return promotion.runPlanned(
-                    pause.request().setRegion(promotion.formerPrimary()).build());
+                    planned.request().setRegion(promotion.formerPrimary()).build());
         }
     }
 

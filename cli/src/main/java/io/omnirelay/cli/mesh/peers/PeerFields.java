@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.peers;
 
-import com.google.protobuf.FieldMask;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.omnirelay.cli.common.Masks;
@@ -102,12 +101,11 @@ final class PeerFields {
     }
 
     /** Returns the update mask of the fields that were given, including those given as empty. */
-    FieldMask updateMask(Peer peer) {
+    Masks updateMask(Peer peer) {
         // Starts with every field that the peer sets. add() then includes a path if its option is not null.
         Masks mask = new Masks(peer);
         mask.add("role", role).add("cluster_id", cluster).add("region", region).add("zone", zone);
         mask.add("mesh_version", meshVersion).add("wire_versions", wireVersions).add("api_versions", apiVersions);
-        mask.add("capabilities", capabilities).add("endpoints", endpoints).add("meta.labels", labels);
-        return mask.build();
+        return mask.add("capabilities", capabilities);
     }
 }

@@ -11,9 +11,11 @@ import io.meshkit.v1.LabelPeerRequest;
 import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListPeersResponse;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
@@ -23,7 +25,9 @@ import io.meshkit.v1.ResumePeerRequest;
 import io.meshkit.v1.UncordonPeerRequest;
 import io.meshkit.v1.UnquarantinePeerRequest;
 import io.meshkit.v1.UpdatePeerRequest;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Interrupt;
+import io.omnirelay.cli.common.Masks;
 import io.omnirelay.cli.common.Poller;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
@@ -32,6 +36,7 @@ import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.Removals;
 import io.omnirelay.cli.mesh.SortFlag;
 import io.omnirelay.cli.mesh.WatchFlag;
 import io.omnirelay.cli.mesh.tables.Tables;
@@ -39,6 +44,7 @@ import io.omnirelay.cli.mesh.watch.WatchedKind;
 import io.omnirelay.cli.ops.drain.FleetDrain;
 import io.omnirelay.cli.ops.drain.FleetResume;
 import io.omnirelay.cli.ops.drain.PeerDrain;
+import io.omnirelay.cli.ops.imports.RecordClient;
 import io.omnirelay.cli.output.Streams;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,20 +171,35 @@ public final class PeersCommand {
         return new PeerRegistration(mesh, request.build(), flags).run(replace);
     }
 
-    @Command(description = "Updates the specified fields of a peer.")
+    @Command(
+            description =
+                    "Changes the specified fields of a peer, and keeps the others. Labels and endpoints are merged.")
     int update(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin PeerFields fields,
+            @Mixin Removals removals,
             @Mixin MutationFlags flags) {
         Peer peer = fields.toPeer(id, mesh.streams());
-        return mesh.mutate(
-                PeerServiceGrpc.getUpdatePeerMethod(),
-                UpdatePeerRequest.newBuilder()
-                        .setPeer(peer)
-                        .setUpdateMask(fields.updateMask(peer))
-                        .build(),
-                flags,
-                _ -> ServiceRules.nameWarning(peer.getRole()).ifPresent(mesh.streams()::note));
+        Masks mask = fields.updateMask(peer).merge(removals.labelPaths());
+        UpdatePeerRequest.Builder request = UpdatePeerRequest.newBuilder().setPeer(peer);
+        try (Session session = mesh.session()) {
+            MutationOptions options = flags.options();
+            if (removals.changesEndpoints(peer.getEndpointsList())) {
+                Peer current = (Peer) new RecordClient(session).fetch(RecordAdapters.PEER, peer);
+                request.getPeerBuilder()
+                        .clearEndpoints()
+                        .addAllEndpoints(removals.mergeEndpoints(
+                                current.getEndpointsList(), peer.getEndpointsList(), PeerEndpoint::getTransport));
+                mask.add("endpoints", current);
+                options = flags.optionsIfUnchanged(current.getMeta());
+            }
+            var method = PeerServiceGrpc.getUpdatePeerMethod();
+            mask.build().ifPresent(request::setUpdateMask);
+            request.addAllMergePaths(mask.mergePaths());
+            mesh.printMutation(method, session.call(method, request.build(), options));
+            ServiceRules.nameWarning(peer.getRole()).ifPresent(mesh.streams()::note);
+        }
+        return 0;
     }
 
     @Command(description = "Sets labels (key=value) and removes them (key-).")
@@ -295,7 +316,7 @@ public final class PeersCommand {
         try (Session session = mesh.session()) {
             Poller poller = new Poller(streams, mesh.global().timeout());
             PeerDrain drain = new PeerDrain(session, poller);
-            PeerMutationResponse response = drain.begin(id, flags.options());
+            PeerMutationResponse response = drain.begin(id, "", flags.options());
             // hands_over means that the registry itself moves the peer's shards, so there is something to wait for.
             if (response.getPeer().getHandsOver() && !noWait && !flags.changesNothing()) {
                 Runnable stopWaiting = () -> {
@@ -319,16 +340,20 @@ public final class PeersCommand {
         return 0;
     }
 
-    @Command(description = "Returns a draining or drained peer to service.")
+    @Command(description = "Ends the drain of a peer. It returns to service, unless it was cordoned before.")
     int resume(
             @Parameters(arity = "0..1", paramLabel = "ID", description = ID_HELP) @Nullable String id,
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
                             description =
-                                    "Resume all draining and drained peers that match, as in drain. Quarantined peers are skipped.")
+                                    "Resume the peers that a drain with this selector took out of service. Quarantined peers are skipped.")
                     @Nullable
                     String selector,
+            @Option(
+                            names = "--force",
+                            description = "With --selector: also resume the peers that were drained in another way.")
+                    boolean force,
             @Mixin MutationFlags flags) {
         BulkDrainFlags.requireIdOrSelector(id, selector, flags);
         if (selector == null) {
@@ -338,7 +363,7 @@ public final class PeersCommand {
                     flags);
         }
         try (Session session = mesh.session()) {
-            List<String> ids = FleetResume.select(session, selector, mesh.streams());
+            List<String> ids = FleetResume.select(session, selector, force, mesh.streams());
             confirmSelected("resume", selector, ids, flags);
             List<Peer> peers = FleetResume.run(session, ids, flags.options());
             if (!flags.dryRun) {

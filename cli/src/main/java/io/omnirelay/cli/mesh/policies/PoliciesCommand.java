@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh.policies;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.DeleteActionPolicyRequest;
 import io.meshkit.v1.GetActionPolicyRequest;
@@ -8,10 +10,14 @@ import io.meshkit.v1.ListActionPoliciesRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PolicyServiceGrpc;
 import io.meshkit.v1.PutActionPolicyRequest;
+import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.tables.PolicyTexts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,25 +74,51 @@ public final class PoliciesCommand {
                 GetActionPolicyResponse::getActionPolicy);
     }
 
-    @Command(description = "Creates or replaces a policy. It takes effect immediately on every node.")
+    @Command(
+            description =
+                    "Creates or replaces a policy. It refuses to reset settings that are not specified, unless --replace is set.")
     int put(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin PolicyFields fields,
+            @Option(
+                            names = "--allow-lockout",
+                            description =
+                                    "Proceed even if the policy covers calls that applications send automatically.")
+                    boolean allowLockout,
+            @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
-        ActionPolicy policy = fields.toPolicy(id, mesh.streams());
-        List<String> applicationCalls = ApplicationCalls.coveredBy(policy);
-        if (!applicationCalls.isEmpty()) {
-            mesh.streams()
-                    .err()
-                    .println("warning: this policy can lock applications out, because it covers calls that"
-                            + " they send automatically: " + String.join(", ", applicationCalls)
-                            + ". To exempt them, list only other RPCs with --rpc.");
-            mesh.streams().flush();
+        try (Session session = mesh.session()) {
+            var prepared = write.prepare(
+                    session,
+                    mesh.streams(),
+                    RecordAdapters.POLICY,
+                    ActionPolicy.newBuilder().setId(id),
+                    fields.file,
+                    fields::applyTo,
+                    flags);
+            ActionPolicy policy = prepared.record().build();
+            if (policy.getVerbsCount() == 0) {
+                throw OptionValues.missing("--rpc", "at least one RPC, for example DrainPeer, Delete* or *");
+            }
+            List<String> applicationCalls = ApplicationCalls.coveredBy(policy);
+            if (!applicationCalls.isEmpty() && !allowLockout) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "this policy can lock applications out, because it covers calls that they send automatically: "
+                                + String.join(", ", applicationCalls),
+                        "List only other RPCs with --rpc, or add --allow-lockout.");
+            }
+            var method = PolicyServiceGrpc.getPutActionPolicyMethod();
+            mesh.printMutation(
+                    method,
+                    session.call(
+                            method,
+                            PutActionPolicyRequest.newBuilder()
+                                    .setActionPolicy(policy)
+                                    .build(),
+                            prepared.options()));
         }
-        return mesh.mutate(
-                PolicyServiceGrpc.getPutActionPolicyMethod(),
-                PutActionPolicyRequest.newBuilder().setActionPolicy(policy).build(),
-                flags);
+        return 0;
     }
 
     @Command(description = "Deletes a policy.")

@@ -2,8 +2,6 @@ package io.omnirelay.cli.mesh.policies;
 
 import io.meshkit.v1.ActionPolicy;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +63,8 @@ final class PolicyFields {
             names = "--require-approvals",
             paramLabel = "N",
             description = "Require approvals from this many other principals: 1-5.")
-    int requiredApprovals;
+    @Nullable
+    Integer requiredApprovals;
 
     @Option(
             names = "--approver",
@@ -90,15 +89,11 @@ final class PolicyFields {
     @Nullable
     Map<String, String> labels;
 
-    /** Builds the policy from {@code --file}, if given, with the other options applied on top. */
-    ActionPolicy toPolicy(String id, Streams streams) {
-        ActionPolicy.Builder policy = ActionPolicy.newBuilder();
-        Texts.merge(file, policy, streams);
-        policy.setId(id)
-                .addAllVerbs(Texts.orEmpty(rpcs))
-                .addAllNamespaces(Texts.orEmpty(namespaces))
-                .addAllClusters(Texts.orEmpty(clusters))
-                .addAllApprovers(Texts.orEmpty(approvers));
+    void applyTo(ActionPolicy.Builder policy) {
+        Texts.replace(policy, "verbs", rpcs);
+        Texts.replace(policy, "namespaces", namespaces);
+        Texts.replace(policy, "clusters", clusters);
+        Texts.replace(policy, "approvers", approvers);
         if (requireReason) {
             policy.setRequireReason(true);
         }
@@ -108,7 +103,7 @@ final class PolicyFields {
         if (ticketPattern != null) {
             policy.setTicketPattern(ticketPattern);
         }
-        if (requiredApprovals != 0) {
+        if (requiredApprovals != null) {
             policy.setRequiredApprovals(requiredApprovals);
         }
         if (approvalTtl != null) {
@@ -120,9 +115,5 @@ final class PolicyFields {
         if (labels != null) {
             policy.getMetaBuilder().putAllLabels(labels);
         }
-        if (policy.getVerbsCount() == 0) {
-            throw OptionValues.missing("--rpc", "at least one RPC, for example DrainPeer, Delete* or *");
-        }
-        return policy.build();
     }
 }

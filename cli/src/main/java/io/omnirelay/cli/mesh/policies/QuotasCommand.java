@@ -8,11 +8,16 @@ import io.meshkit.v1.NamespaceQuota;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.QuotaServiceGrpc;
+import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.tables.Tables;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,20 +73,39 @@ public final class QuotasCommand {
             @Option(
                             names = "--shards-max",
                             paramLabel = "N",
-                            required = true,
-                            description = "Maximum number of shards, 0 or more.")
-                    long shardsMax,
+                            description = "Maximum number of shards, 0 or more. Required unless the quota is updated.")
+                    @Nullable
+                    Long shardsMax,
             @Option(names = "--description", paramLabel = "TEXT") @Nullable String description,
+            @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                QuotaServiceGrpc.getPutQuotaMethod(),
-                PutQuotaRequest.newBuilder()
-                        .setNamespaceQuota(NamespaceQuota.newBuilder()
-                                .setNamespace(namespace)
-                                .setShardsMax(shardsMax)
-                                .setDescription(Texts.orEmpty(description)))
-                        .build(),
-                flags);
+        if (shardsMax == null && !write.isUpdate()) {
+            throw OptionValues.missing("--shards-max", "the maximum number of shards");
+        }
+        try (Session session = mesh.session()) {
+            var prepared = write.prepare(
+                    session,
+                    mesh.streams(),
+                    RecordAdapters.QUOTA,
+                    NamespaceQuota.newBuilder().setNamespace(namespace),
+                    null,
+                    quota -> {
+                        Optional.ofNullable(shardsMax).ifPresent(quota::setShardsMax);
+                        Optional.ofNullable(description).ifPresent(quota::setDescription);
+                    },
+                    flags);
+
+            var method = QuotaServiceGrpc.getPutQuotaMethod();
+            mesh.printMutation(
+                    method,
+                    session.call(
+                            method,
+                            PutQuotaRequest.newBuilder()
+                                    .setNamespaceQuota(prepared.record())
+                                    .build(),
+                            prepared.options()));
+        }
+        return 0;
     }
 
     @Command(description = "Deletes a quota. The namespace is then limited by the * quota, or by the registry's limit.")

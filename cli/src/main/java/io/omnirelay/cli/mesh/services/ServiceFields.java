@@ -6,7 +6,6 @@ import io.meshkit.v1.ServiceLocality;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Names;
-import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -168,9 +167,7 @@ final class ServiceFields {
     @Nullable
     String description;
 
-    Service toService(String name, Streams streams) {
-        Service.Builder service = Service.newBuilder();
-        Texts.merge(file, service, streams);
+    void applyTo(Service.Builder service) {
         if (roles != null || anyRole) {
             selectRoles(service, Texts.orEmpty(roles), anyRole);
         }
@@ -197,7 +194,6 @@ final class ServiceFields {
                     .setWeight(weight));
         }
         applyCallOptions(service);
-        return service.setName(name).build();
     }
 
     /**

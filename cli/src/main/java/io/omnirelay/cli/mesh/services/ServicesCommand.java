@@ -16,12 +16,14 @@ import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.Service;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.tables.ServiceTexts;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
@@ -253,22 +255,41 @@ public final class ServicesCommand {
         }
     }
 
-    @Command(description = "Creates or replaces a service. Omitted fields get their defaults.")
+    @Command(
+            description =
+                    "Creates or replaces a service. It refuses to reset settings that are not specified, unless --replace is set.")
     int put(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Mixin ServiceFields fields,
+            @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
-        Service service = fields.toService(name, mesh.streams());
-        int exitCode = mesh.mutate(
-                DiscoveryServiceGrpc.getPutServiceMethod(),
-                PutServiceRequest.newBuilder().setService(service).build(),
-                flags);
-        // Warn if DNS or xDS cannot resolve a service with this name.
-        ServiceRules.nameWarning(name).ifPresent(mesh.streams()::note);
-        if (ServiceRules.isOpen(service)) {
-            mesh.streams().note("a peer of any role can join this service if its labels match; limit that with --role");
+        try (Session session = mesh.session()) {
+            var prepared = write.prepare(
+                    session,
+                    mesh.streams(),
+                    RecordAdapters.SERVICE,
+                    Service.newBuilder().setName(name),
+                    fields.file,
+                    fields::applyTo,
+                    flags);
+
+            var method = DiscoveryServiceGrpc.getPutServiceMethod();
+            mesh.printMutation(
+                    method,
+                    session.call(
+                            method,
+                            PutServiceRequest.newBuilder()
+                                    .setService(prepared.record())
+                                    .build(),
+                            prepared.options()));
+            // Warn if DNS or xDS cannot resolve a service with this name.
+            ServiceRules.nameWarning(name).ifPresent(mesh.streams()::note);
+            if (ServiceRules.isOpen(prepared.record().build())) {
+                mesh.streams()
+                        .note("a peer of any role can join this service if its labels match; limit that with --role");
+            }
         }
-        return exitCode;
+        return 0;
     }
 
     @Command(description = "Limits which peers can join a service, and keeps its other fields.")

@@ -8,11 +8,13 @@ import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RebalanceServiceGrpc;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.services.ServiceRestriction;
 import io.omnirelay.cli.mesh.tables.RebalanceTexts;
 import java.util.List;
@@ -70,17 +72,35 @@ public final class RebalancePolicyCommand {
                         GetRebalancePolicyResponse::getRebalancePolicy);
     }
 
-    @Command(description = "Creates or replaces the policy of a namespace. Omitted fields get their defaults.")
+    @Command(
+            description =
+                    "Creates or replaces the policy of a namespace. It refuses to reset settings that are not specified, unless --replace is set.")
     int put(
             @Parameters(paramLabel = "NAMESPACE", description = NAMESPACE_HELP) String namespace,
             @Mixin RebalancePolicyFields fields,
+            @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
-        return mesh().mutate(
-                        RebalanceServiceGrpc.getPutRebalancePolicyMethod(),
-                        PutRebalancePolicyRequest.newBuilder()
-                                .setRebalancePolicy(fields.toPolicy(namespace, mesh().streams()))
-                                .build(),
-                        flags);
+        try (Session session = mesh().session()) {
+            var prepared = write.prepare(
+                    session,
+                    mesh().streams(),
+                    RecordAdapters.REBALANCE_POLICY,
+                    RebalancePolicy.newBuilder().setNamespace(namespace),
+                    fields.file,
+                    fields::applyTo,
+                    flags);
+
+            var method = RebalanceServiceGrpc.getPutRebalancePolicyMethod();
+            mesh().printMutation(
+                            method,
+                            session.call(
+                                    method,
+                                    PutRebalancePolicyRequest.newBuilder()
+                                            .setRebalancePolicy(prepared.record())
+                                            .build(),
+                                    prepared.options()));
+        }
+        return 0;
     }
 
     @Command(description = "Limits a policy with --owners peers to peers of some roles, and keeps its other fields.")

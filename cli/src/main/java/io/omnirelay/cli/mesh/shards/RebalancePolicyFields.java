@@ -9,7 +9,6 @@ import io.meshkit.v1.RebalancePolicy;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Names;
-import io.omnirelay.cli.output.Streams;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -171,18 +170,13 @@ final class RebalancePolicyFields {
     @Nullable
     String description;
 
-    /** Builds the policy from {@code --file}, if given, with the other options applied on top. */
-    RebalancePolicy toPolicy(String namespace, Streams streams) {
-        RebalancePolicy.Builder policy = RebalancePolicy.newBuilder();
-        Texts.merge(file, policy, streams);
-        policy.setNamespace(namespace);
+    void applyTo(RebalancePolicy.Builder policy) {
         applyPlacement(policy);
         applyLimits(policy);
         applyTiming(policy);
         if (description != null) {
             policy.setDescription(description);
         }
-        return policy.build();
     }
 
     private void applyPlacement(RebalancePolicy.Builder policy) {
@@ -206,7 +200,8 @@ final class RebalancePolicyFields {
         if (strategy != null) {
             policy.setStrategyId(strategy);
         }
-        policy.addAllExcludedNodes(Texts.orEmpty(excludedNodes)).addAllPreferredNodes(Texts.orEmpty(preferredNodes));
+        Texts.replace(policy, "excluded_nodes", excludedNodes);
+        Texts.replace(policy, "preferred_nodes", preferredNodes);
         if (weights != null) {
             policy.putAllScorerWeights(weights);
         }
@@ -240,7 +235,10 @@ final class RebalancePolicyFields {
         if (moveTimeout != null) {
             policy.setMoveTimeout(Texts.duration("--move-timeout", moveTimeout));
         }
-        Texts.orEmpty(windows).forEach(text -> policy.addWindows(parseWindow(text)));
+        if (windows != null) {
+            policy.clearWindows();
+            windows.forEach(text -> policy.addWindows(parseWindow(text)));
+        }
     }
 
     private static MaintenanceWindow parseWindow(String text) {

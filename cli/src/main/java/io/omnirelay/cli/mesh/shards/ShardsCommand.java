@@ -20,6 +20,7 @@ import io.meshkit.v1.ShardServiceGrpc;
 import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.SimulateShardsRequest;
 import io.meshkit.v1.UpsertShardRequest;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
@@ -27,6 +28,7 @@ import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.SortFlag;
 import io.omnirelay.cli.mesh.WatchFlag;
 import io.omnirelay.cli.mesh.tables.Tables;
@@ -34,6 +36,7 @@ import io.omnirelay.cli.mesh.watch.WatchedKind;
 import io.omnirelay.cli.output.Names;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -281,8 +284,8 @@ public final class ShardsCommand {
 
     @Command(
             name = "put",
-            description = "Creates or replaces a shard. Omitted fields are cleared, except the owner of a shard that"
-                    + " workers own.")
+            description =
+                    "Creates or replaces a shard. It refuses to reset settings that are not specified, unless --replace is set.")
     int upsert(
             @Mixin ShardId id,
             @Option(
@@ -309,36 +312,38 @@ public final class ShardsCommand {
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Repeatable.") @Nullable
                     Map<String, String> labels,
             @Mixin EpochFlag epoch,
+            @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
-        Shard.Builder shard = Shard.newBuilder();
-        // Starts with the fields from the file, if one was given; the options override them.
-        Texts.merge(file, shard, mesh.streams());
-        shard.setNamespace(id.namespace).setShardId(id.shard);
-        if (strategy != null) {
-            shard.setStrategyId(strategy);
+        try (Session session = mesh.session()) {
+            var prepared = write.prepare(
+                    session,
+                    mesh.streams(),
+                    RecordAdapters.SHARD,
+                    Shard.newBuilder().setNamespace(id.namespace).setShardId(id.shard),
+                    file,
+                    shard -> {
+                        Optional.ofNullable(strategy).ifPresent(shard::setStrategyId);
+                        Optional.ofNullable(owner).ifPresent(shard::setOwnerNodeId);
+                        Optional.ofNullable(leader).ifPresent(shard::setLeaderId);
+                        Optional.ofNullable(capacity).ifPresent(shard::setCapacityHint);
+                        Optional.ofNullable(status).ifPresent(text -> shard.setStatusValue(parseStatus(text)));
+                        Optional.ofNullable(labels)
+                                .ifPresent(given -> shard.getMetaBuilder().putAllLabels(given));
+                    },
+                    flags);
+
+            var method = ShardServiceGrpc.getUpsertShardMethod();
+            mesh.printMutation(
+                    method,
+                    session.call(
+                            method,
+                            UpsertShardRequest.newBuilder()
+                                    .setShard(prepared.record())
+                                    .setExpectedOwnerEpoch(epoch.expectedEpoch)
+                                    .build(),
+                            prepared.options()));
         }
-        if (owner != null) {
-            shard.setOwnerNodeId(owner);
-        }
-        if (leader != null) {
-            shard.setLeaderId(leader);
-        }
-        if (capacity != null) {
-            shard.setCapacityHint(capacity);
-        }
-        if (status != null) {
-            shard.setStatusValue(parseStatus(status));
-        }
-        if (labels != null) {
-            shard.getMetaBuilder().putAllLabels(labels);
-        }
-        return mesh.mutate(
-                ShardServiceGrpc.getUpsertShardMethod(),
-                UpsertShardRequest.newBuilder()
-                        .setShard(shard)
-                        .setExpectedOwnerEpoch(epoch.expectedEpoch)
-                        .build(),
-                flags);
+        return 0;
     }
 
     @Command(description = "Assigns a shard to a peer.")
