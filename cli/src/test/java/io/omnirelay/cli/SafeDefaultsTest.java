@@ -125,6 +125,14 @@ class SafeDefaultsTest extends GrantedCredentials {
     }
 
     @Test
+    void update_ofAServicesSelector_keepsItsRole() {
+        ok("services put web --retries 1");
+        ok("services update web --selector tier=gold");
+
+        assertThat(ok("services get web -o yaml")).contains("role: web", "tier=gold");
+    }
+
+    @Test
     void update_ofABinding_keepsItsRestriction() {
         ok("access bindings create --id limited --principal p --role mesh.read --namespace kept");
 

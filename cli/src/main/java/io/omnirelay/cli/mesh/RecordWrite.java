@@ -18,7 +18,6 @@ import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,8 +72,13 @@ public final class RecordWrite {
         return verb == Verb.UPDATE;
     }
 
-    /** The record to send, and the options to send it with. */
-    public record Prepared<B>(B record, MutationOptions options) {}
+    /**
+     * The record to send, and the options to send it with.
+     *
+     * @param updated the record that an update changes; null for the other verbs
+     */
+    public record Prepared<B>(
+            B record, MutationOptions options, @Nullable Message updated) {}
 
     /**
      * Builds the record.
@@ -93,35 +97,35 @@ public final class RecordWrite {
             MutationFlags flags) {
         Message name = named.build();
         Node content = file == null ? null : YamlText.parse(file, YamlText.read(file, streams.in()));
-        UnaryOperator<B> fill = record -> {
+        Consumer<B> fill = record -> {
             if (file != null && content != null) {
                 MessageReader.readFile(file, content, record);
             }
             options.accept(record);
             record.mergeFrom(name);
-            return record;
         };
-        B fresh = fill.apply(builderOf(name));
+        B fresh = builderOf(name);
+        fill.accept(fresh);
         // A binding without an id gets one from its content.
         if (verb == Verb.CREATE || replace || RecordKinds.nameOf(fresh.build()).isEmpty()) {
-            return new Prepared<>(fresh, flags.options());
+            return new Prepared<>(fresh, flags.options(), null);
         }
         Message stored = find(session, adapter, fresh.build());
         if (stored == null) {
             // A limited credential is not told whether the record exists, and must not replace one unseen.
             flags.createsOnly = flags.ifMatch.isEmpty() && flags.requestId.isEmpty();
-            return new Prepared<>(fresh, flags.options());
+            return new Prepared<>(fresh, flags.options(), null);
         }
         Message current = adapter.withoutServerFields(stored);
         B merged = builderOf(current);
         removedFields.forEach(path -> remove(merged, path, path));
         removedLabels.forEach(key -> remove(merged, "meta.labels." + key, key));
-        fill.apply(merged);
+        fill.accept(merged);
         if (verb == Verb.PUT) {
             requireNothingDropped(session, adapter, fresh.build(), merged.build(), current);
-            return new Prepared<>(fresh, flags.options());
+            return new Prepared<>(fresh, flags.options(), null);
         }
-        return new Prepared<>(merged, flags.optionsIfUnchanged(RecordAdapter.meta(stored)));
+        return new Prepared<>(merged, flags.optionsIfUnchanged(RecordAdapter.meta(stored)), current);
     }
 
     private @Nullable Message find(Session session, RecordAdapter adapter, Message name) {

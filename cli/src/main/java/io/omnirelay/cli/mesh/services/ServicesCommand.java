@@ -273,6 +273,12 @@ public final class ServicesCommand {
                     fields::applyTo,
                     flags);
 
+            // A service without a selector has the role of its name, and must keep it when it gets a selector.
+            if (prepared.updated() instanceof Service before
+                    && !ServiceRules.isOpen(before)
+                    && ServiceRules.isOpen(prepared.record().build())) {
+                ServiceFields.selectRoles(prepared.record(), ServiceRules.roles(before), false);
+            }
             var method = DiscoveryServiceGrpc.getPutServiceMethod();
             mesh.printMutation(
                     method,
