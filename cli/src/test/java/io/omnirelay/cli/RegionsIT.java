@@ -117,7 +117,8 @@ class RegionsIT {
     private void shareCredentials() throws Exception {
         String preflight = "mesh clusters promote us --dry-run" + WHY;
         typed(0, "mesh access tokens create billing");
-        assertThat(typed(0, preflight)).containsPattern("credentials +WARN").contains("billing");
+        assertThat(typed(6, preflight)).containsPattern("credentials +FAILED").contains("billing");
+        assertThat(typed(0, preflight + " --allow-lockout")).containsPattern("credentials +WARN");
 
         typed(0, "mesh replication share-credentials");
 
@@ -193,7 +194,7 @@ class RegionsIT {
         assertThat(typed(0, "mesh export")).contains("id: admin.eu").doesNotContain("id: local.", "id: region.");
         typed(0, "mesh replication remove eu --yes");
         typed(0, "mesh replication leave --yes" + AT_EU);
-        typed(0, "mesh backup restore @mesh.backup --replace --former @former.backup" + WHY + AT_EU);
+        typed(0, "mesh backup restore @mesh.backup --replace --former @former-eu.backup" + WHY + AT_EU);
         typed(0, "mesh replication start other" + AT_EU);
         assertThat(typed(6, "mesh replication add us --from-context @regions/us" + AT_EU))
                 .contains("only one replication group");

@@ -63,6 +63,8 @@ class SafeDefaultsTest extends GrantedCredentials {
                         "access can-i RegisterPeer --principal " + id + " --group " + id.replace("gw-1", "*")))
                 .contains("was ended");
         ok("access end --yes " + id);
+        assertThat(fails(REFUSED, "access grant " + id + " --as reader --context-out STATE/again"))
+                .contains("its groups");
 
         ok("access bindings create --role mesh.read --principal " + id);
         assertThat(bindings(id)).extracting(Binding::getRole).containsExactly("mesh.read");
@@ -194,18 +196,19 @@ class SafeDefaultsTest extends GrantedCredentials {
 
     @Test
     void resume_returnsOnlyWhatTheDrainTookOut() {
-        Stream.of("cordoned", "drained", "host", "healthy")
+        Stream.of("cordoned", "drained", "host", "healthy", "later")
                 .forEach(id -> ok("peers create z-" + id + " --zone z1 --role " + id));
         ok("peers cordon z-cordoned");
         ok("peers drain z-drained --yes");
         ok("peers drain -l role=host --yes");
 
         ok("peers drain -l zone=z1 --yes");
+        ok("peers drain z-later --yes");
         ok("peers resume -l zone=z1 --yes");
 
         assertThat(ok("peers list --search z- -o jsonpath={.peers[*].adminState}")
                         .strip())
-                .isEqualTo("cordoned drained active drained");
+                .isEqualTo("cordoned drained active drained drained");
         fails(REFUSED, "peers resume -l zone=z1 --yes");
     }
 
@@ -255,6 +258,9 @@ class SafeDefaultsTest extends GrantedCredentials {
         ok(export.formatted("full"));
 
         fails(EXISTS, export.formatted("full") + " --only config");
+        fails(EXISTS, export.formatted("full") + " --for-git");
+        ok(export.formatted("git") + " --for-git");
+        ok(export.formatted("git") + " --for-git");
         ok(export.formatted("part") + " --only config");
         ok(export.formatted("part") + " --only config");
 
@@ -286,6 +292,7 @@ class SafeDefaultsTest extends GrantedCredentials {
                 }
             }
         }
+        fails(EXISTS, "export -o STATE/out-3");
         fails(EXISTS, "access grant other --as reader --context-out STATE/quorum");
 
         ok("config sync doc --once --out STATE/out-3 --mode 640");

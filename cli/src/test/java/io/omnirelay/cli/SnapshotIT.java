@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,7 +119,7 @@ class SnapshotIT {
                     backups.toString(),
                     "--replace",
                     "--former",
-                    directory.resolve("former").toString(),
+                    former(),
                     "--revision",
                     Long.toString(newest - back));
             assertThat(peers(second))
@@ -217,7 +218,7 @@ class SnapshotIT {
 
         done(second, "mesh", "backup", "restore", backup.toString(), "--replace", "--former", former.toString());
         assertThat(peers(second)).containsExactly("a");
-        done(second, "mesh", "backup", "restore", former.toString(), "--replace", "--former", backup.toString());
+        done(second, "mesh", "backup", "restore", former.toString(), "--replace", "--former", former());
         assertThat(peers(second)).containsExactly("x");
     }
 
@@ -335,16 +336,16 @@ class SnapshotIT {
         String reader = directory.resolve("reader").toString();
         done(first, "mesh", "access", "grant", "dashboards", "--as", "reader", "--context-out", reader);
 
-        Cli.Result saved = run(first, "mesh", "backup", "save", backups().toString(), "--context", reader);
+        Cli.Result saved =
+                run(first, "mesh", "backup", "save", backups().toString(), "--context", reader, "--without-tokens");
 
         assertThat(saved.exitCode()).isZero();
-        assertThat(saved.err()).contains("no hashes of tokens");
-        assertThat(done(first, "mesh", "backup", "verify", backups().toString()))
+        assertThat(done(first, "mesh", "backup", "verify", backups().toString(), "--without-tokens"))
                 .contains("match the content hash");
     }
 
     private String former() {
-        return directory.resolve("former.backup").toString();
+        return directory.resolve("former-" + UUID.randomUUID()).toString();
     }
 
     @Test

@@ -117,7 +117,10 @@ class RestTest {
                 admin("PATCH", "/meshkit/peers/merged", "{}", "content-type", "application/merge-patch+json");
         assertThat(nothing.body()).contains("\"changed\":false");
 
-        HttpResponse<String> replaced = admin("PATCH", "/meshkit/peers/merged", labels + "}");
+        assertThat(admin("PATCH", "/meshkit/peers/merged", labels + "}").body())
+                .as("plain JSON merges too")
+                .contains("\"new\":\"1\"");
+        HttpResponse<String> replaced = admin("PATCH", "/meshkit/peers/merged?updateMask=meta.labels", labels + "}");
         assertThat(replaced.body()).contains("\"labels\":{\"team\":\"a\",\"tier\":\"edge\"}");
     }
 

@@ -192,7 +192,7 @@ class RestTest {
                         "{\"id\":\"b1\",\"title\":null,\"meta\":{\"labels\":{\"x\":\"y\"}},\"author\":{\"name\":\"N\"}}")
                 .body();
 
-        assertThat(body).contains("\"echo\":\"title,meta.labels,author\"");
+        assertThat(body).contains("\"echo\":\"title within [meta.labels.x, author.name]\"");
     }
 
     @Test

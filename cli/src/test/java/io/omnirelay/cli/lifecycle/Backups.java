@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,8 @@ final class Backups {
     }
 
     private Cli.Result restore(String options) {
-        Cli.Result result = run("restore", "--replace --former " + directory.resolve("former.backup") + " " + options);
+        Cli.Result result = run(
+                "restore", "--replace --former " + directory.resolve("former-" + UUID.randomUUID()) + " " + options);
         if (result.exitCode() == 0) {
             Matcher restored = RESTORED.matcher(result.out());
             assertThat(restored.find()).as(result.out()).isTrue();

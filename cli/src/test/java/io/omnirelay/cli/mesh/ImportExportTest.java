@@ -341,13 +341,13 @@ class ImportExportTest {
 
     @Test
     void export_thatFails_leavesTheFormerFile() throws Exception {
-        Path backup = Files.writeString(directory.resolve("backup.yaml"), "of yesterday");
+        Path backup = Files.writeString(directory.resolve("backup.yaml"), MESH);
         registry.server().on("ListShards", q -> {
             throw RegistryException.of(ErrorCode.FORBIDDEN, "not allowed", "");
         });
         assertThat(cli.run("mesh", "export", "-o", backup.toString()).exitCode())
                 .isEqualTo(ErrorCode.FORBIDDEN.exitCode());
-        assertThat(backup).hasContent("of yesterday");
+        assertThat(backup).hasContent(MESH);
         assertThat(directory.toFile().list()).noneMatch(name -> name.contains(".new-"));
     }
 

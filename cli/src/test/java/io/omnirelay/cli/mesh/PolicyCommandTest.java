@@ -101,7 +101,7 @@ class PolicyCommandTest {
         assertThat(result.err())
                 .contains("--allow-lockout", "RegisterWorker")
                 .doesNotContain("RegisterPeer", "Campaign");
-        assertThat(run(put + "Register* --cluster c").err()).contains("automatically: RegisterPeer.");
+        assertThat(run(put + "Register* --cluster c").err()).contains("automatically: RegisterPeer\n");
         assertThat(run(put + "AssignShard,SetShardStatus,DeleteShard").err()).isEmpty();
     }
 

@@ -45,7 +45,9 @@ public final class FailoverOperator {
     }
 
     private PromoteRegionRequest.Builder newPromoteRequest() {
+        // A workload may issue tokens in one region.
         return PromoteRegionRequest.newBuilder()
+                .setAllowLockout(true)
                 .setRegion(follower.name())
                 .setOptions(MutationOptions.newBuilder()
                         .setRequestId(RequestIds.next())

@@ -13,7 +13,6 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.meshkit.api.RegistryException;
 import io.meshkit.options.Annotations;
 import io.meshkit.options.VerbKind;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.omnirelay.transport.DeepMessages;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 import io.omnirelay.transport.http.RequestHead;
@@ -133,10 +132,8 @@ final class HttpRuleBinding {
      */
     Message buildRequest(List<String> values, RequestHead head, byte[] content, Encoding encoding) {
         Message.Builder request = prototype.newBuilderForType();
-        boolean isPatch = mergePaths != null
-                && content.length > 0
-                && encoding == Encoding.JSON
-                && MediaTypes.isMergePatch(head.headers().get(HttpHeaderNames.CONTENT_TYPE));
+        // Plain JSON is a merge patch too, so that setting one label does not remove the others.
+        boolean isPatch = mergePaths != null && content.length > 0 && encoding == Encoding.JSON;
         NamedFields mentionedFields =
                 content.length == 0 ? NamedFields.NONE : readBody(request, content, encoding, isPatch);
         query.fill(request, head.query());

@@ -36,12 +36,6 @@ final class MediaTypes {
         };
     }
 
-    /** Returns true for a JSON merge patch (RFC 7396). */
-    static boolean isMergePatch(@Nullable String contentType) {
-        return contentType != null
-                && contentType.split(";", 2)[0].trim().toLowerCase(Locale.ROOT).equals(MERGE_PATCH);
-    }
-
     /** Returns the encoding that the client prefers (JSON by default), or null if it accepts neither. */
     static @Nullable Encoding responseEncoding(List<String> accept) {
         if (accept.isEmpty()) {

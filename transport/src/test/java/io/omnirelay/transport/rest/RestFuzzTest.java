@@ -17,7 +17,7 @@ public final class RestFuzzTest extends FuzzTargets {
     private static void headers(String text) {
         String value = fieldValue(text);
         MediaTypes.requestEncoding(value);
-        MediaTypes.isMergePatch(value);
+
         MediaTypes.responseEncoding(List.of(value));
         MediaTypes.acceptsEvents(List.of(value));
         Compression.acceptsGzip(List.of(value));

@@ -17,8 +17,10 @@ public enum FileKind {
     PEM("a key or a certificate", "-----BEGIN "),
     CONTEXT("a client's connection file", "(?s).*\\bkind: ClientContext\\b"),
     NODE_SETTINGS("a quorum's settings", "# One node of the quorum\\.|# Who may do what\\."),
-    /** A missing file, or one that this product has not written. */
-    OTHER("", "");
+    /** A missing or empty file, which anything may replace. */
+    NONE("", "\\s*\\z"),
+    /** A user's file, or a document from the registry. */
+    OTHER("a file of another kind", "");
 
     private static final int HEAD_BYTES = 512;
 
@@ -32,7 +34,7 @@ public enum FileKind {
 
     public static FileKind of(Path file) {
         if (!Files.isRegularFile(file)) {
-            return OTHER;
+            return NONE;
         }
         try (InputStream in = Files.newInputStream(file)) {
             return of(in.readNBytes(HEAD_BYTES));
@@ -49,10 +51,10 @@ public enum FileKind {
                 .orElseThrow();
     }
 
-    /** @throws io.meshkit.api.RegistryException ALREADY_EXISTS if the file is one of ours, and of another kind */
+    /** @throws io.meshkit.api.RegistryException ALREADY_EXISTS if the file is of another kind */
     public void requireMayReplace(Path file) {
         FileKind existing = of(file);
-        if (existing != OTHER && existing != this) {
+        if (existing != NONE && existing != this) {
             throw OutputErrors.otherKind(file, existing.description);
         }
     }

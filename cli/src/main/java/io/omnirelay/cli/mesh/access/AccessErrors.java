@@ -129,4 +129,12 @@ final class AccessErrors {
                 directory + " holds a credential other than that of " + principal + " for this quorum",
                 "Specify a new directory with --context-out.");
     }
+
+    static RegistryException grantLiftsBlock(String principal) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "nothing was granted, because " + principal
+                        + " is blocked, and would also get back the rights of its groups",
+                "If that is intended, add --add.");
+    }
 }

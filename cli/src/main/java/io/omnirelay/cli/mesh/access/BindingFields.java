@@ -117,8 +117,8 @@ final class BindingFields {
         if (group != null) {
             binding.setGroup(group);
         }
-        if (role != null) {
-            binding.setRole(role);
+        if (role != null || scope.locks != null) {
+            binding.setRole(role == null ? TeamBindings.LOCK_ROLE : role);
         }
         Texts.replace(binding, "namespaces", scope.namespaces);
         Texts.replace(binding, "clusters", scope.clusters);

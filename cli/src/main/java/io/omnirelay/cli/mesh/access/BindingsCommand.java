@@ -12,6 +12,7 @@ import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.doctor.IsolationChecks;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.RecordWrite;
@@ -96,6 +97,9 @@ public final class BindingsCommand {
             @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
             @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
+        if (fields.id != null) {
+            throw OptionValues.conflict("ID", "--id");
+        }
         return write(Binding.newBuilder().setId(id), fields, force, write, flags);
     }
 

@@ -217,7 +217,9 @@ public final class TeamCommand implements Callable<Integer> {
     private List<Binding> setRights(Session session, List<Binding> bindings) {
         Streams streams = accessCommand.mesh.streams();
         EarlierBindings earlier = EarlierBindings.find(session, principal, bindings, !add, streams);
-        if (!replace && !add) {
+        if (!add && earlier.isBlocked()) {
+            throw AccessErrors.grantLiftsBlock(principal);
+        } else if (!replace && !add) {
             earlier.requireNoOtherRights(principal);
         } else if (replace) {
             BulkChange.announce(

@@ -31,7 +31,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +58,6 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class ExportCommand implements Callable<Integer> {
     private static final Duration PAGE_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
-
-    /** The key at the top level of YAML or of indented JSON. */
-    private static final Pattern LIMITED_LINE = Pattern.compile("(limited|  \"limited\"): true,?");
 
     @ParentCommand
     MeshCommand mesh;
@@ -124,7 +120,11 @@ public final class ExportCommand implements Callable<Integer> {
             Path target = file;
             OutputFile.write(target, FileKind.EXPORT, out -> {
                 write(session, kinds, out);
-                if ((isPartial || session.visible().wasLimited()) && isFullExport(target)) {
+                boolean isLimited = isPartial || session.visible().wasLimited();
+                if (FileKind.of(target) == FileKind.EXPORT
+                        && !hasKey(target, VisibleReads.LIMITED_KEY)
+                        // Only an export for git lacks the key of the bindings.
+                        && (isLimited || (forGit && hasKey(target, RecordAdapters.BINDING.key())))) {
                     throw ImportFileErrors.replacesFullExport(target);
                 }
             });
@@ -158,12 +158,10 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean isFullExport(Path file) {
-        if (FileKind.of(file) != FileKind.EXPORT) {
-            return false;
-        }
+    /** Returns true if the YAML or indented JSON file has the key at its top level. */
+    private static boolean hasKey(Path file, String key) {
         try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
-            return lines.noneMatch(LIMITED_LINE.asMatchPredicate());
+            return lines.anyMatch(line -> line.startsWith(key + ":") || line.startsWith("  \"" + key + "\":"));
         } catch (IOException e) {
             throw OutputFile.writeError(file.toString(), e);
         }

@@ -108,7 +108,10 @@ public final class SyncedFile {
         try {
             Optional<Permissions> currentPermissions = OutputFile.permissions(target);
             if (currentPermissions.isPresent()) {
-                FileKind.of(content).requireMayReplace(target);
+                // An earlier version of the document may be anything, but not a credential or a backup.
+                if (FileKind.of(target) != FileKind.OTHER) {
+                    FileKind.of(content).requireMayReplace(target);
+                }
                 permissions = currentPermissions.get();
                 if (hasContent(target, content)) {
                     applyMode(target);

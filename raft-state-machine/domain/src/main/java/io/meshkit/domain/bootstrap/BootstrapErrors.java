@@ -330,4 +330,12 @@ final class BootstrapErrors {
                 nodeId + " was a member of the quorum and was removed",
                 "Node ids cannot be reused. Give the node a new id.");
     }
+
+    static ErrorDetail identityBlocked(String spiffeId) {
+        return Errors.ofField(
+                ErrorCode.FORBIDDEN,
+                "spiffeId",
+                "the access of " + spiffeId + " was ended",
+                "An administrator must grant it a new binding first.");
+    }
 }

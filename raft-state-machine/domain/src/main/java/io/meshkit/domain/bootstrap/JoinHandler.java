@@ -2,6 +2,7 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
+import io.meshkit.domain.access.Blocks;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
@@ -76,6 +77,9 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
         Optional<String> spiffeId = SpiffeIds.resolve(token.getSpiffeId(), request.getSpiffeId());
         if (spiffeId.isEmpty()) {
             return new Reply.Rejected(BootstrapErrors.spiffeIdNotCovered(token, request));
+        }
+        if (Blocks.isBlocked(context.view(), spiffeId.get())) {
+            return new Reply.Rejected(BootstrapErrors.identityBlocked(spiffeId.get()));
         }
         // Combines the requested lifetime with the limits of the token and of the issuing policies.
         CertificateLifetime lifetime = new CertificateLifetime(

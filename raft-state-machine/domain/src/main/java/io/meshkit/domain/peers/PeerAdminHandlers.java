@@ -71,13 +71,21 @@ public final class PeerAdminHandlers {
         return request.getComplete() ? completeDrain(context, peer) : beginDrain(context, request, peer);
     }
 
-    /** Starts a drain. Once the registry moves the peer's shards, a repeated request cannot stop that. */
+    /**
+     * Starts a drain. Once the registry moves the peer's shards, a repeated request cannot stop that. A drain of this
+     * peer alone has its own reason, so it outlasts a drain of many.
+     */
     private static Decision<Peer> beginDrain(CommandContext context, DrainPeerRequest request, Peer peer) {
         if (!PeerTransition.BEGIN_DRAIN.isAllowedFrom(peer.getAdminState())) {
+            if (request.getSelectedBy().isEmpty()
+                    && !peer.getDrain().getSelectedBy().isEmpty()) {
+                return Decision.put(withDrain(context, peer, stateBefore(peer).clearSelectedBy())
+                        .build());
+            }
             return rejectTransition(peer, "drained again", "Resume it first.");
         }
         PeerDrainState.Builder drain = stateBefore(peer);
-        // A drain of this peer alone has its own reason, which outlasts a drain of many.
+
         if (!isDrained(peer) || request.getSelectedBy().isEmpty()) {
             drain.setSelectedBy(request.getSelectedBy());
         }
