@@ -184,7 +184,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void plainJson_replacesAField_andHasNoNullWithinAMap() throws Exception {
+    void plainJson_isAMergePatchToo() throws Exception {
         HttpResponse<byte[]> response = send(
                 "PATCH",
                 "/library/books/b1",
@@ -192,8 +192,8 @@ class HttpSemanticsTest {
                 "content-type",
                 "application/json");
 
-        assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(text(response)).contains("must not be null").contains("merge patch");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(text(response)).contains("within [meta.labels.a]");
     }
 
     @Test

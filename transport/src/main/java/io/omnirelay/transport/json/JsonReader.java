@@ -49,12 +49,6 @@ final class JsonReader {
         read(builder, null);
     }
 
-    /** Parses the document, and returns the paths of the top-level and metadata fields that it mentions. */
-    List<String> readAndListFields(Message.Builder builder) {
-        read(builder, "");
-        return List.copyOf(topLevelPaths);
-    }
-
     NamedFields readMergePatch(Message.Builder builder) {
         isPatch = true;
         read(builder, "");

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 /**
  * Converts protobuf messages to and from JSON. The format is proto3 JSON with three changes that make it easier for
@@ -99,16 +98,6 @@ public final class ProtoJson {
      */
     public static void parse(byte[] json, Message.Builder builder) {
         new JsonReader(json).readDocument(builder);
-    }
-
-    /**
-     * Like {@link #parse}, and returns the fields that the document mentions, for use as an update mask.
-     *
-     * @return paths in proto notation, in order of appearance. The members of a resource's {@code meta} field are
-     *     listed individually ({@code meta.labels}); any other message is listed as a whole
-     */
-    public static List<String> parseNamingFields(byte[] json, Message.Builder builder) {
-        return new JsonReader(json).readAndListFields(builder);
     }
 
     /**

@@ -144,7 +144,7 @@ final class HttpRuleBinding {
             // whole() lists the fields that the body replaces entirely, and within() the nested paths that a merge
             // patch changes.
             List<String> maskPaths = withoutVariables(mentionedFields.whole());
-            if (!mentionedFields.whole().isEmpty() && !(isPatch && maskPaths.isEmpty())) {
+            if (!maskPaths.isEmpty()) {
                 Message mask = FieldMask.newBuilder().addAllPaths(maskPaths).build();
                 updateMask.parent(request).setField(updateMask.last(), mask);
             }
@@ -188,8 +188,6 @@ final class HttpRuleBinding {
         NamedFields mentionedFields = NamedFields.NONE;
         if (isPatch) {
             mentionedFields = ProtoJson.parseMergePatch(content, bodyBuilder);
-        } else if (updateMask != null && encoding == Encoding.JSON) {
-            mentionedFields = new NamedFields(ProtoJson.parseNamingFields(content, bodyBuilder), List.of());
         } else {
             parseInto(bodyBuilder, content, encoding);
         }

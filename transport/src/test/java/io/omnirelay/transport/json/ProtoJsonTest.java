@@ -14,7 +14,6 @@ import io.omnirelay.test.v1.Everything;
 import io.omnirelay.test.v1.Meta;
 import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -245,20 +244,6 @@ class ProtoJsonTest {
         assertThat(error.detail().getMessage()).contains("one of unspecified, on-shelf, lent");
         assertThat(error.detail().getHint()).isEqualTo("Did you mean \"lent\"?");
         assertThat(error.detail().getField()).isEqualTo("someEnums[0]");
-    }
-
-    @Test
-    void parse_namingFields_looksIntoMetaOnly() {
-        Book.Builder book = Book.newBuilder();
-        List<String> named = ProtoJson.parseNamingFields(
-                "{\"title\":null,\"meta\":{\"labels\":{},\"updatedAt\":null},\"author\":{\"name\":\"N\"}}"
-                        .getBytes(StandardCharsets.UTF_8),
-                book);
-
-        assertThat(named).containsExactly("title", "meta.labels", "meta.updated_at", "author");
-        assertThat(book.getAuthor().getName()).isEqualTo("N");
-        assertThat(ProtoJson.parseNamingFields("{\"meta\":null}".getBytes(StandardCharsets.UTF_8), book))
-                .containsExactly("meta");
     }
 
     @Test

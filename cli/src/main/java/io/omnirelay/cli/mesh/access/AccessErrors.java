@@ -112,7 +112,7 @@ final class AccessErrors {
         return RegistryException.of(
                 ErrorCode.NOT_FOUND,
                 "the principal " + principal + " has no bindings, tokens or certificates",
-                "Check the name with `omnirelay mesh access bindings list`. To block it anyway, such as a person who has only the rights of a group, add --force.");
+                "Check the name, which for a workload is its full SPIFFE id (spiffe://...). To block it anyway, such as a person who has only the rights of a group, add --force.");
     }
 
     static RegistryException hasOtherRights(String principal, List<String> bindings) {
