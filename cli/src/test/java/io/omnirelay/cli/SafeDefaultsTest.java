@@ -66,6 +66,8 @@ class SafeDefaultsTest extends GrantedCredentials {
         assertThat(fails(REFUSED, "access grant " + id + " --as reader --context-out STATE/again"))
                 .contains("its groups");
 
+        assertThat(fails(FORBIDDEN, joinCommand("gw-1", "again"))).contains("was ended");
+
         ok("access bindings create --role mesh.read --principal " + id);
         assertThat(bindings(id)).extracting(Binding::getRole).containsExactly("mesh.read");
         ok("access can-i ListPeers --principal " + id);
@@ -75,14 +77,18 @@ class SafeDefaultsTest extends GrantedCredentials {
     }
 
     private String join(String name) {
+        ok(joinCommand(name, name));
+        return run(as(name), "whoami -o jsonpath={.principal}").out().strip();
+    }
+
+    private String joinCommand(String name, String directory) {
         int port = ClientContext.load(state.resolve("quorum"))
                 .endpoints()
                 .getFirst()
                 .httpsPort();
         String token = ok("bootstrap issue-token --role gateway --secret-only").strip();
-        ok("bootstrap join --server 127.0.0.1:%d --token %s --spiffe-id workload/gateway/%s --out STATE/%3$s"
-                .formatted(port, token, name));
-        return run(as(name), "whoami -o jsonpath={.principal}").out().strip();
+        return "bootstrap join --server 127.0.0.1:%d --token %s --spiffe-id workload/gateway/%s --out STATE/%s"
+                .formatted(port, token, name, directory);
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The bindings that block a principal. The registry cannot revoke a JWT, a certificate of another issuer or the
  * membership of a group, so ending such a principal's access needs a record of its own.
  */
-public final class Blocks {
+final class Blocks {
     private Blocks() {}
 
     static void check(Binding block, Check check) {
@@ -25,7 +25,7 @@ public final class Blocks {
         check.that(others.build().equals(Binding.getDefaultInstance()), AccessErrors::blockWithOtherFields);
     }
 
-    public static boolean isBlocked(StoreView view, String principal) {
+    static boolean isBlocked(StoreView view, String principal) {
         return bindingsOf(view, principal).stream().anyMatch(Binding::getBlocked);
     }
 

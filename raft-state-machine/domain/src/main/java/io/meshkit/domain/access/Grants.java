@@ -333,4 +333,9 @@ public final class Grants implements Authority {
                 .map(Grant::toHeldRight)
                 .toList();
     }
+
+    @Override
+    public boolean isBlocked(StoreView view, String principal) {
+        return Blocks.isBlocked(view, principal);
+    }
 }

@@ -2,7 +2,6 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
-import io.meshkit.domain.access.Blocks;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
@@ -78,7 +77,7 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
         if (spiffeId.isEmpty()) {
             return new Reply.Rejected(BootstrapErrors.spiffeIdNotCovered(token, request));
         }
-        if (Blocks.isBlocked(context.view(), spiffeId.get())) {
+        if (context.authority().isBlocked(context.view(), spiffeId.get())) {
             return new Reply.Rejected(BootstrapErrors.identityBlocked(spiffeId.get()));
         }
         // Combines the requested lifetime with the limits of the token and of the issuing policies.

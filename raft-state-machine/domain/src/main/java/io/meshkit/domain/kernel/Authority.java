@@ -72,4 +72,9 @@ public interface Authority {
      */
     <T extends Message> @Nullable ErrorDetail checkAccess(
             Message operation, RecordRef<T> ref, @Nullable T record, long timeMs);
+
+    /** Returns true if the access of the principal, which need not be the caller, was ended. */
+    default boolean isBlocked(StoreView view, String principal) {
+        return false;
+    }
 }
