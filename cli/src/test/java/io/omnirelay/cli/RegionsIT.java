@@ -146,7 +146,7 @@ class RegionsIT {
         assertThat(planned.lines()).noneMatch(line -> line.length() > 80);
         assertThat(typed(0, promote)).contains("Nothing to do");
         write("second", AT_EU);
-        typed(0, "mesh policies put four-eyes --rpc DrainPeer --require-reason");
+        typed(0, "mesh policies put four-eyes --rpc DrainPeer --require-reason --replace");
         write("third", "");
         until("mesh config get" + AT_EU, "third");
     }

@@ -154,6 +154,8 @@ final class Browser implements AutoCloseable {
         try {
             Await.every(50)
                     .atMost(Duration.ofMillis(PATIENCE_MS))
+                    // An evaluation has no result while the page reloads.
+                    .ignoreException(IllegalArgumentException.class)
                     .until(() -> eval("Boolean(" + condition + ")").equals("true"));
         } catch (ConditionTimeoutException e) {
             throw new AssertionError("%s%nin: %s%ncomplaints: %s".formatted(condition, text(), complaints), e);
