@@ -15,7 +15,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Gives each {@link RecordGroup} the commands {@code watch} and {@code history}, and {@code create} and {@code update} if it has {@code put}, unless it declares them itself. They work in the same way for every kind of record.
+ * Gives each {@link RecordGroup} the commands {@code watch} and {@code history}, and {@code create} and
+ * {@code update} if it has {@code put}, unless it declares them itself. They work in the same way for every kind of
+ * record.
  */
 final class SharedVerbs {
     private SharedVerbs() {}

@@ -230,7 +230,6 @@ public final class TeamCommand implements Callable<Integer> {
         if (replace) {
             remaining.revoke(options());
         } else {
-
             rights.addAll(remaining.all());
         }
         return rights;
