@@ -44,6 +44,22 @@ public final class RegistryException extends RuntimeException {
         return new RegistryException(detail(code, message, hint).build(), cause);
     }
 
+    /** Creates an INVALID_REQUEST exception: the request is wrong, whatever the registry's state. */
+    public static RegistryException invalid(String message, String hint) {
+        return of(ErrorCode.INVALID_REQUEST, message, hint);
+    }
+
+    /** Creates an INVALID_REQUEST exception about one field of the request, named as in JSON. */
+    public static RegistryException invalidField(String field, String message, String hint) {
+        return new RegistryException(
+                detail(ErrorCode.INVALID_REQUEST, message, hint).setField(field).build());
+    }
+
+    /** Creates a PRECONDITION_FAILED exception: the request is valid, but not in the current state. */
+    public static RegistryException precondition(String message, String hint) {
+        return of(ErrorCode.PRECONDITION_FAILED, message, hint);
+    }
+
     /** Returns a builder with the code, message, hint and {@code applied} flag set, for the caller to extend. */
     public static ErrorDetail.Builder detail(ErrorCode code, String message, String hint) {
         return ErrorDetail.newBuilder()

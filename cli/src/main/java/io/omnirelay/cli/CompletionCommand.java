@@ -1,5 +1,6 @@
 package io.omnirelay.cli;
 
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.Streams;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
@@ -54,7 +55,10 @@ final class CompletionCommand implements Callable<Integer> {
             // In zsh the script calls bashcompinit, which needs compinit first.
             case "zsh" -> streams.out().print("autoload -U +X compinit && compinit\n" + script);
             case "powershell" -> streams.out().print(PowerShellCompletion.script(tree));
-            default -> throw CommandLineErrors.unsupportedShell(shell);
+            default ->
+                throw RegistryException.invalid(
+                        "completion is not available for the shell '" + shell + "'",
+                        "Specify bash, zsh or powershell.");
         }
         return 0;
     }

@@ -1,5 +1,6 @@
 package io.omnirelay.cli;
 
+import io.meshkit.api.RegistryException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -85,6 +86,8 @@ final class EmptyValues {
     /** Matches {@code zone=a,} and {@code tier!=}, which select more than they would with the missing text. */
     private static final Pattern INCOMPLETE_SELECTOR = Pattern.compile("(^|,|!=)\\s*(,|$)");
 
+    private static final String UNSET_HINT = "If it comes from a variable, check that the variable is set.";
+
     private EmptyValues() {}
 
     /** Returns false if the command only reads the registry. */
@@ -110,11 +113,13 @@ final class EmptyValues {
 
     private static void check(ArgSpec argument, String value) {
         if (EMPTY.matcher(value).matches()) {
-            throw CommandLineErrors.emptyValue(name(argument));
+            throw RegistryException.invalid(name(argument) + " is empty", "Specify a value. " + UNSET_HINT);
         }
         if (argument.paramLabel().equals("SELECTOR")
                 && INCOMPLETE_SELECTOR.matcher(value).find()) {
-            throw CommandLineErrors.incompleteSelector(name(argument), value);
+            throw RegistryException.invalid(
+                    name(argument) + ": '" + value + "' has an empty condition, or no value after !=",
+                    "Complete the selector. " + UNSET_HINT);
         }
     }
 

@@ -20,6 +20,7 @@ import io.omnirelay.cli.quorum.TopCommand;
 import io.omnirelay.cli.server.ServerCommand;
 import io.omnirelay.cli.startup.HeadStart;
 import io.omnirelay.cli.startup.HelpPageWriter;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.client.LastConnection;
 import io.omnirelay.transport.json.Suggestions;
 import java.io.FileDescriptor;
@@ -82,6 +83,7 @@ public final class Main implements HelpPageWriter {
     private static final int USAGE_WIDTH = 100;
 
     private static final Map<Class<?>, List<Class<?>>> CHILDREN = children();
+    private static final String DEBUG_HINT = "Set OMNIRELAY_DEBUG=1 to see the stack trace.";
 
     private static Map<Class<?>, List<Class<?>>> children() {
         Map<Class<?>, List<Class<?>>> children = new HashMap<>(MeshSubcommands.NESTED_COMMANDS);
@@ -126,7 +128,10 @@ public final class Main implements HelpPageWriter {
         streams.flush();
         String writeError = out.lossReason();
         if (writeError != null && exitCode == 0) {
-            ErrorDetail detail = CommandLineErrors.outputLost(writeError);
+            ErrorDetail detail = internal(
+                    "the output could not be written: " + writeError,
+                    "The command took effect, but part of its output is lost. Check the file or the program that"
+                            + " receives it.");
             exitCode = ErrorPrinter.print(detail, isJson(arguments), streams);
         }
         streams.flush();
@@ -327,7 +332,7 @@ public final class Main implements HelpPageWriter {
                 hint.append(suggestOption(unmatched));
             }
         }
-        ErrorDetail detail = CommandLineErrors.usage(e, hint.toString());
+        ErrorDetail detail = usage(e, hint.toString());
         return ErrorPrinter.print(detail, isJson(Arrays.asList(args)), streams);
     }
 
@@ -373,7 +378,26 @@ public final class Main implements HelpPageWriter {
         IOException ioError = e instanceof IOException ioException
                 ? ioException
                 : e instanceof UncheckedIOException unchecked ? unchecked.getCause() : null;
-        ErrorDetail detail = ioError == null ? CommandLineErrors.unexpected(e) : CommandLineErrors.io(ioError);
+        ErrorDetail detail = ioError == null
+                ? internal("unexpected error: " + e, "This may be a bug in omnirelay. " + DEBUG_HINT)
+                : internal(
+                        "I/O error: " + FileErrors.describe(ioError),
+                        "Check the path, its permissions and the free disk space. " + DEBUG_HINT);
         return ErrorPrinter.print(detail, json, streams);
+    }
+
+    private static ErrorDetail usage(ParameterException error, String suggestion) {
+        String command = error.getCommandLine().getCommandSpec().qualifiedName();
+        return RegistryException.detail(
+                        ErrorCode.INVALID_REQUEST,
+                        String.valueOf(error.getMessage()),
+                        suggestion + "See " + command + " --help")
+                .build();
+    }
+
+    private static ErrorDetail internal(String message, String hint) {
+        return RegistryException.detail(ErrorCode.INTERNAL, message, hint)
+                .setApplied(ErrorDetail.Applied.APPLIED_UNSPECIFIED)
+                .build();
     }
 }

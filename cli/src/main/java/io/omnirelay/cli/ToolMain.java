@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.output.ErrorPrinter;
 import io.omnirelay.cli.output.Streams;
@@ -19,7 +21,12 @@ public final class ToolMain {
                 return;
             }
         }
-        ErrorDetail missing = CommandLineErrors.toolNotInstalled(args[0]);
+        ErrorDetail missing = RegistryException.detail(
+                        ErrorCode.INVALID_REQUEST,
+                        "omnirelay " + args[0] + " is a test tool, and the test tools are not installed",
+                        "Install the full meshkit-registry package, which includes them; see"
+                                + " docs/operations/install.md.")
+                .build();
         Streams streams = Streams.ofProcess();
         int exitCode = ErrorPrinter.print(missing, Main.isJson(List.of(args)), streams);
         streams.flush();

@@ -157,7 +157,11 @@ final class CachedService {
 
     private CompletableFuture<ResolveServiceResponse> handleNotAllowed() {
         stopWatching();
-        return reportAndReturnEmpty(ClientErrors.discoveryForbidden());
+        return reportAndReturnEmpty(RegistryException.of(
+                ErrorCode.FORBIDDEN,
+                "the credential has no permission to discover this service",
+                "An administrator can create a credential that has it with: omnirelay mesh access grant NAME"
+                        + " --as service --role ROLE --calls SERVICES --context-out DIR"));
     }
 
     private CompletableFuture<ResolveServiceResponse> handleResolveFailure(
@@ -184,7 +188,11 @@ final class CachedService {
     }
 
     private CompletableFuture<ResolveServiceResponse> reportAndReturnEmpty(RegistryException reason) {
-        access.degraded(ClientErrors.serviceUnresolved(request.getName(), reason));
+        access.degraded(RegistryException.of(
+                reason.code(),
+                "service " + request.getName() + " cannot be resolved, so the client returns no endpoints for it: "
+                        + reason.detail().getMessage(),
+                reason.detail().getHint()));
         return CompletableFuture.completedFuture(ResolveServiceResponse.getDefaultInstance());
     }
 

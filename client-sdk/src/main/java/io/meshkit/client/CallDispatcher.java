@@ -3,6 +3,8 @@ package io.meshkit.client;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.calls.BearerTokens;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.CallErrors;
@@ -111,7 +113,11 @@ final class CallDispatcher implements CallContext {
         } catch (IllegalArgumentException e) {
             throw CallErrors.invalidTlsFiles(e);
         } catch (UnsupportedOperationException e) {
-            throw ClientErrors.transportUnavailable(e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    String.valueOf(e.getMessage()),
+                    "Use another transport: auto, http2 or grpc.",
+                    e);
         } finally {
             if (!opened) {
                 close();

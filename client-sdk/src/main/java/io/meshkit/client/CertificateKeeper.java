@@ -9,6 +9,7 @@ import io.meshkit.client.internal.supervision.Supervisor;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.threads.Scheduler;
 import io.meshkit.client.internal.threads.SerialExecutor;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -170,7 +171,13 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
             boolean last = e.code() == ErrorCode.UNAUTHENTICATED || e.code() == ErrorCode.FORBIDDEN;
             failed(e, last);
         } catch (IOException e) {
-            failed(ClientErrors.certificateWriteFailed(e), false);
+            failed(
+                    RegistryException.of(
+                            ErrorCode.INTERNAL,
+                            "the renewed certificate cannot be written: " + FileErrors.describe(e),
+                            "Check that the directory is writable and has free space.",
+                            e),
+                    false);
         } catch (RuntimeException | Error e) {
             failed(Problems.of(e), false);
         }

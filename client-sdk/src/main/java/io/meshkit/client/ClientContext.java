@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import static io.omnirelay.transport.internal.formats.YamlWriter.quoted;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
@@ -78,14 +79,16 @@ public record ClientContext(
      */
     public static ClientContext load(Path path) {
         if (path.toString().isBlank()) {
-            throw ClientErrors.emptyContextPath();
+            throw RegistryException.invalid(
+                    "the path of the context is empty",
+                    "Specify a client.yaml or its directory. If the path comes from a variable, check that it is set.");
         }
         Path file = Files.isDirectory(path) ? path.resolve("client.yaml") : path;
         String text;
         try {
             text = TextFiles.read(file);
         } catch (IOException e) {
-            throw ClientErrors.invalidContext(file, "cannot be read: " + FileErrors.reason(e));
+            throw invalidContext(file, "cannot be read: " + FileErrors.reason(e));
         }
         try {
             boolean resolveNulls = true;
@@ -93,9 +96,9 @@ public record ClientContext(
                     YamlReader.readValues(text, resolveNulls),
                     file.toAbsolutePath().normalize());
         } catch (YAMLException e) {
-            throw ClientErrors.invalidContext(file, YamlErrors.describe(text, e));
+            throw invalidContext(file, YamlErrors.describe(text, e));
         } catch (IllegalArgumentException e) {
-            throw ClientErrors.invalidContext(file, String.valueOf(e.getMessage()));
+            throw invalidContext(file, String.valueOf(e.getMessage()));
         }
     }
 
@@ -230,7 +233,19 @@ public record ClientContext(
         try {
             return TextFiles.read(file).strip();
         } catch (IOException e) {
-            throw ClientErrors.unreadableToken(file, e);
+            // This has the code of any failed token supplier, because the request itself is valid.
+            throw RegistryException.of(
+                    ErrorCode.INTERNAL,
+                    "cannot read the token file " + file + ": " + FileErrors.reason(e),
+                    "Check tokenFile in client.yaml, and that this process may read the file.",
+                    e);
         }
+    }
+
+    private static RegistryException invalidContext(Path file, String problem) {
+        return RegistryException.invalid(
+                file + ": " + problem,
+                "Specify the client.yaml of a quorum, or the directory that contains it. If this is the right file,"
+                        + " correct its content or permissions.");
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.config.Binder;
 import io.meshkit.v1.ConfigDocument;
@@ -77,13 +78,21 @@ public final class ConfigValues {
         try {
             return Binder.bind(values.tree(), type);
         } catch (RuntimeException e) {
-            throw ClientErrors.configBindingFailed(name, type, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "config " + name + " does not bind to " + type.getSimpleName() + ": " + e.getMessage(),
+                    "Change the document or the class " + type.getSimpleName()
+                            + " so that they match. To restore an earlier version of the document, use omnirelay mesh"
+                            + " config rollback NAME.",
+                    e);
         }
     }
 
     private MergedDocuments documents() {
         if (documents == null) {
-            throw ClientErrors.configIsPlainText(name);
+            throw RegistryException.precondition(
+                    "config " + name + " is plain text, which has no keys",
+                    "Read its whole text, or store it with the format yaml, json or properties.");
         }
         return documents;
     }

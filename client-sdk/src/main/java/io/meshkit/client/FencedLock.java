@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.v1.CampaignRequest;
@@ -61,7 +62,10 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
                     return true;
                 }
                 if (remainingNanos <= 0) {
-                    throw ClientErrors.lockOutcomeUnknown(election.scope());
+                    throw RegistryException.of(
+                            ErrorCode.DEADLINE_EXCEEDED,
+                            "the registry granted lock " + election.scope() + " too late for its lease to be of use",
+                            "Retry, or give the lock a longer TTL.");
                 }
             } finally {
                 if (!handle.equals(heldLeadership)) {
@@ -145,7 +149,10 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
     private LeadershipHandle handle() {
         LeadershipHandle handle = heldLeadership;
         if (handle == null) {
-            throw ClientErrors.lockNotHeld(election.scope());
+            throw RegistryException.of(
+                    ErrorCode.LEASE_EXPIRED,
+                    "lock " + election.scope() + " is not held",
+                    "Call tryLock first, and check that it returns true.");
         }
         return handle;
     }

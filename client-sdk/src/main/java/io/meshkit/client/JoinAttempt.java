@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.client.internal.joining.Pkcs10;
 import java.security.GeneralSecurityException;
@@ -47,7 +48,9 @@ public record JoinAttempt(KeyPair keys, String requestId) {
                 // Reported below, without quoting the text.
             }
         }
-        throw ClientErrors.malformedJoinAttempt();
+        throw RegistryException.invalid(
+                "the saved join attempt is malformed, so the join cannot be resumed",
+                "Request a new join token, and start a new join with it.");
     }
 
     /** Returns the request id, and omits the private key. */

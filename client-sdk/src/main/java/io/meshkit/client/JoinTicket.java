@@ -20,7 +20,10 @@ public record JoinTicket(String id, String bearer, String anchorSha256) {
     public static JoinTicket parse(String text) {
         Matcher matcher = TOKEN_FORMAT.matcher(text.strip());
         if (!matcher.matches()) {
-            throw ClientErrors.malformedJoinToken();
+            throw RegistryException.invalid(
+                    "the join token is malformed",
+                    "Pass the whole token as omnirelay mesh bootstrap issue-token printed it. Its format is"
+                            + " mkj_ID_SECRET_FINGERPRINT.");
         }
         return new JoinTicket("j-" + matcher.group(2), matcher.group(1), matcher.group(3));
     }

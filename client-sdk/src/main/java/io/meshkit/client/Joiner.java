@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import com.google.protobuf.ByteString;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.joining.Pkcs10;
@@ -18,6 +19,7 @@ import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +90,12 @@ public final class Joiner {
                 }
                 lastError = e;
             } catch (IOException | GeneralSecurityException e) {
-                lastError = ClientErrors.joinServerUnreachable(server, e);
+                lastError = RegistryException.of(
+                        ErrorCode.NO_LEADER,
+                        "failed to join through " + server.host() + ":" + server.httpsPort() + ": "
+                                + Objects.requireNonNullElse(e.getMessage(), e.toString()),
+                        "Check that the node is running, and that this is its HTTPS address and is reachable over TCP.",
+                        e);
             }
         }
         throw lastError == null ? new IllegalStateException("no server to join through is configured") : lastError;
@@ -109,7 +116,12 @@ public final class Joiner {
         // The anchor is the servers' CA certificates. It is trusted only if its hash matches the one in the token.
         TrustAnchor anchor = TrustAnchor.fetchUnverified(server);
         if (!anchor.sha256().equals(ticket.anchorSha256())) {
-            throw ClientErrors.joinServerUntrusted(server);
+            throw RegistryException.of(
+                    ErrorCode.UNAUTHENTICATED,
+                    "the CA of " + server.host() + ":" + server.httpsPort()
+                            + " does not match the fingerprint in the join token; the token was not sent",
+                    "Check that the server belongs to the quorum that issued the token. If the servers' CA has changed"
+                            + " since then, request a new token.");
         }
         String quorumId = anchor.fetchVerified(server).quorumId();
         String keySha256 = Pkcs10.keySha256(keys);

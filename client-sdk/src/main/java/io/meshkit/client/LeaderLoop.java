@@ -144,7 +144,11 @@ public final class LeaderLoop implements BackgroundTask, AutoCloseable {
                     return;
                 }
             }
-            RegistryException problem = ClientErrors.leaderTaskOverdue(RETURN_TIMEOUT_SECONDS);
+            RegistryException problem = RegistryException.precondition(
+                    "the leader's task has not returned " + RETURN_TIMEOUT_SECONDS
+                            + " s after its leadership term ended",
+                    "Change the task to return when it is interrupted. Until it returns, this process cannot resign or"
+                            + " campaign again.");
             if (closing.isDone()) {
                 supervision.warnAfterClose(problem);
             } else {

@@ -115,7 +115,7 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
 
         @Override
         public void lost(String reason) {
-            elected.completeExceptionally(ClientErrors.candidacyEnded(reason));
+            elected.completeExceptionally(candidacyEnded(reason));
             onLost.accept(reason);
         }
     }
@@ -156,7 +156,10 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
     /** Returns the fencing token, or throws LEASE_EXPIRED unless {@link #isLeader} is true. */
     public long fencingToken() {
         if (!isLeader()) {
-            throw ClientErrors.notLeader(election.scope());
+            throw RegistryException.of(
+                    ErrorCode.LEASE_EXPIRED,
+                    "this candidate is not the leader of scope " + election.scope(),
+                    "Wait until it is elected. If it has lost its lease, start a new campaign.");
         }
         return elected.join();
     }
@@ -182,7 +185,8 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
     /** Gives up the leadership or the position in the queue. The next candidate is elected immediately. */
     public void resign() {
         lease.close();
-        elected.completeExceptionally(ClientErrors.resigned(election.scope()));
+        elected.completeExceptionally(
+                candidacyEnded("the candidate has resigned from the election for scope " + election.scope()));
         election.resign(candidateId, lease.id());
     }
 
@@ -197,7 +201,8 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
      */
     CompletableFuture<Void> release() {
         lease.close();
-        elected.completeExceptionally(ClientErrors.candidacyClosed(election.scope()));
+        elected.completeExceptionally(
+                candidacyEnded("the leadership handle for scope " + election.scope() + " was closed"));
         synchronized (this) {
             if (resignation == null) {
                 resignation = election.tryToResign(candidateId, lease.id(), CLOSE_TIMEOUT);
@@ -212,5 +217,9 @@ public final class LeadershipHandle implements BackgroundTask, AutoCloseable {
             lease.close();
             onLost.accept("the client was closed");
         }
+    }
+
+    private static RegistryException candidacyEnded(String reason) {
+        return RegistryException.of(ErrorCode.LEASE_EXPIRED, reason, "To become the leader, start a new campaign.");
     }
 }

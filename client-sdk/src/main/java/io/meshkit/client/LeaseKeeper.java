@@ -5,7 +5,6 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.calls.LeaseSplit;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
-import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
@@ -133,8 +132,10 @@ final class LeaseKeeper {
     private void reportLost(TrackedLease lease, String reason) {
         observer.leaseEnded(lease.id, true);
         RegistryException cause = lease.supervision.currentFailure();
-        lease.supervision.stop(TaskErrors.leaseLost(
-                cause == null ? reason : reason + "; the last keep-alive failed with " + cause.getMessage()));
+        lease.supervision.stop(RegistryException.of(
+                ErrorCode.LEASE_EXPIRED,
+                cause == null ? reason : reason + "; the last keep-alive failed with " + cause.getMessage(),
+                "Check the credential and the connection to the registry. Use a longer TTL if this process pauses."));
         lease.listener.lost(reason);
     }
 
@@ -210,7 +211,11 @@ final class LeaseKeeper {
                         // If the call was rejected for mixing regions, the error lists the primary region's leases.
                         Set<Long> primaryLeaseIds = LeaseSplit.primaryLeaseIds(ids, failure);
                         RegistryException problem = failure == null
-                                ? ClientErrors.incompleteKeepAliveResponse(dueLeases.size(), response.getLeasesCount())
+                                ? RegistryException.of(
+                                        ErrorCode.INTERNAL,
+                                        "expected " + dueLeases.size() + " leases in the keep-alive response, but got "
+                                                + response.getLeasesCount(),
+                                        "This may be a bug in the node. Check its log.")
                                 : Problems.of(failure);
                         dueLeases.forEach(lease -> lease.supervision.failedBriefly(problem));
                         scheduleRetry(dueLeases, primaryLeaseIds, problem.code());

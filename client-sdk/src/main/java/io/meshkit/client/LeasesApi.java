@@ -1,5 +1,7 @@
 package io.meshkit.client;
 
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Blocking;
@@ -44,10 +46,14 @@ public class LeasesApi {
     public LeaseHandle keepAlive(long id, Duration ttl, long sentNanos, LeaseListener listener) {
         Objects.requireNonNull(listener, "listener");
         if (id <= 0) {
-            throw ClientErrors.invalidLeaseId(id);
+            throw RegistryException.invalid(
+                    "the lease id " + id + " is invalid",
+                    "Use the lease id that the registration or campaign returned.");
         }
         if (ttl.compareTo(Duration.ZERO) <= 0) {
-            throw ClientErrors.ttlNotPositive(ttl);
+            throw RegistryException.invalid(
+                    "the TTL " + Quantities.format(ttl) + " is not positive",
+                    "Use the TTL with which the lease was requested.");
         }
         Supervision supervision = client.supervisor().start(TaskStatus.Kind.LEASE, Long.toString(id));
         Callback callback = supervision.callback("the listener");

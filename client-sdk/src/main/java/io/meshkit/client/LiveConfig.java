@@ -1,6 +1,9 @@
 package io.meshkit.client;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
+import io.meshkit.client.internal.calls.CallErrors;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.supervision.TaskErrors;
@@ -89,7 +92,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
                         startResult.completeExceptionally(liveConfig
                                 .problem()
                                 .orElseGet(() -> liveConfig.synced.getNow(false) && liveConfig.informer.outage() == null
-                                        ? ClientErrors.configNotFound(name)
+                                        ? configNotFound(name)
                                         : liveConfig.timedOut(name, timeout)));
                     }
                     // complete() returns false if the start has just failed above, or was cancelled.
@@ -107,8 +110,11 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
 
     private RegistryException timedOut(String name, Duration deadline) {
         return hasReceivedDocument
-                ? ClientErrors.configBindingTimedOut(name, deadline, type)
-                : ClientErrors.configReadTimedOut(name, deadline, supervision.currentFailure());
+                ? RegistryException.of(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        configTimeout(name, deadline) + "binding it to " + type.getName() + " has not finished",
+                        "Do not block in the constructors of that class.")
+                : configReadTimedOut(name, deadline, supervision.currentFailure());
     }
 
     /** Returns the last good value without blocking. */
@@ -195,7 +201,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
 
         @Override
         public void deleted(String name, ConfigDocument before) {
-            report(ClientErrors.configNotFound(name));
+            report(configNotFound(name));
         }
 
         @Override
@@ -216,8 +222,40 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
         private void report(RegistryException error) {
             problem = error;
             if (currentValue != null) {
-                versions.degraded(ClientErrors.configUpdateIgnored(error, revision()));
+                versions.degraded(RegistryException.of(
+                        error.code(),
+                        error.detail().getMessage() + "; keeping the value of revision " + revision(),
+                        error.detail().getHint().isEmpty()
+                                ? "Correct the document."
+                                : error.detail().getHint()));
             }
         }
+    }
+
+    private static RegistryException configNotFound(String name) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "config " + name + " does not exist",
+                "Create it with omnirelay mesh config put " + name + " -f FILE.");
+    }
+
+    private static RegistryException configReadTimedOut(
+            String name, Duration deadline, @Nullable RegistryException cause) {
+        if (cause == null) {
+            return RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    configTimeout(name, deadline) + "no node has responded",
+                    CallErrors.CHECK_QUORUM);
+        }
+        String hint = cause.detail().getHint();
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                configTimeout(name, deadline) + cause.detail().getMessage(),
+                hint.isEmpty() ? CallErrors.CHECK_QUORUM : hint,
+                cause);
+    }
+
+    private static String configTimeout(String name, Duration deadline) {
+        return "config " + name + " could not be read within " + Quantities.format(deadline) + ": ";
     }
 }

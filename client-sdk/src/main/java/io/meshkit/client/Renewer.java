@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import com.google.protobuf.ByteString;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
@@ -9,6 +10,7 @@ import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RenewCertificateRequest;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.CredentialFiles;
 import io.omnirelay.pki.Pem;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods block. Use only one renewer per directory at a time.
  */
 public final class Renewer {
+    private static final String USE_JOINED_DIRECTORY =
+            "Specify a directory that was written by omnirelay mesh bootstrap join.";
+
     private final Path directory;
 
     /** Creates a renewer for a directory that {@link JoinedIdentity#writeTo} created. */
@@ -51,7 +56,11 @@ public final class Renewer {
         try {
             return Pem.certificate(TextFiles.readPem(file));
         } catch (IOException | CertificateException e) {
-            throw ClientErrors.unreadableCertificate(file, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    file + " cannot be read as a certificate: " + FileErrors.reason(e),
+                    USE_JOINED_DIRECTORY,
+                    e);
         }
     }
 
@@ -90,7 +99,10 @@ public final class Renewer {
 
     private void requireFileInDirectory(@Nullable Path file, String name) {
         if (file == null || !file.equals(directory.resolve(name))) {
-            throw ClientErrors.fileNotInContext(directory, name);
+            throw RegistryException.invalid(
+                    directory.resolve(JoinedIdentity.CONTEXT_FILE) + " does not refer to the file " + name
+                            + " in the same directory",
+                    USE_JOINED_DIRECTORY);
         }
     }
 

@@ -148,7 +148,8 @@ public final class ServiceCache implements BackgroundTask, AutoCloseable {
      */
     public Optional<RegistryException> problem(String name) {
         return closed
-                ? Optional.of(ClientErrors.serviceCacheClosed())
+                ? Optional.of(RegistryException.precondition(
+                        "the service cache is closed, and is no longer updated", "Use a cache that is open."))
                 : Optional.ofNullable(services.get(name)).map(CachedService::problem);
     }
 

@@ -320,7 +320,11 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
             Peer existing = calls.findPeer();
             if (existing != null && existing.hasLease() && isNewerLease(existing.getLease(), ownLease)) {
                 if (transitionTo(State.REPLACED, null)) {
-                    supervision.stopWhileReplaced(ClientErrors.registrationReplaced(peerId));
+                    supervision.stopWhileReplaced(RegistryException.of(
+                            ErrorCode.ALREADY_EXISTS,
+                            "another process has registered as peer " + peerId
+                                    + ", so this one is no longer registered",
+                            "This is expected in a rolling update. Otherwise give each process its own peer id."));
                     notifyListener(() -> listener.replaced(existing));
                     scheduleSuccessorCheck();
                 }

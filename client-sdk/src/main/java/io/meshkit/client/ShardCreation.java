@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;
@@ -34,7 +35,9 @@ final class ShardCreation {
 
     CompletableFuture<List<Shard>> create(int count) {
         if (count < 1 || count > COUNT_MAX || namespace.isEmpty()) {
-            return CompletableFuture.failedFuture(ClientErrors.invalidShardCreation(namespace, count, COUNT_MAX));
+            return CompletableFuture.failedFuture(RegistryException.invalid(
+                    "cannot create " + count + " shards in namespace '" + namespace + "'",
+                    namespace.isEmpty() ? "Specify a namespace." : "Specify a count from 1 to " + COUNT_MAX + "."));
         }
         ListShardsRequest listRequest =
                 ListShardsRequest.newBuilder().setNamespace(namespace).build();

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.HandlerCalls;
 import io.meshkit.client.internal.shards.HandlerThreads;
@@ -283,7 +284,14 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
         } else if (state == State.REPLACED) {
             resumeUnlessReplaced();
         } else if (peer.isReplaced()) {
-            releaseAllAndEnter(State.REPLACED, ClientErrors.workerReplaced(nodeId()));
+            releaseAllAndEnter(
+                    State.REPLACED,
+                    RegistryException.of(
+                            ErrorCode.ALREADY_EXISTS,
+                            "another process has registered as peer " + nodeId()
+                                    + ", so this one has released its shards",
+                            "This is expected in a rolling update. Otherwise give each process its own peer id, which"
+                                    + " ShardOwnerOptions.withNodeId() sets."));
         } else if (awaitingHandlersBeforeRegistering
                 && (slots.busyCount() == 0
                         || context.nanoTime() - leaseEndedNanos
@@ -302,7 +310,9 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     /** A worker cannot register while its peer is refused, and must not seem to be starting. */
     private void checkPeer() {
         if (state == State.REGISTERING && peer.isRefused()) {
-            peerSupervision.failed(ClientErrors.workerPeerRejected(nodeId()));
+            peerSupervision.failed(RegistryException.precondition(
+                    "the worker cannot start, because the registry rejected the registration of its peer " + nodeId(),
+                    "For the cause, see that registration's warning in the log, or MeshKitClient.backgroundTasks()."));
         } else {
             peerSupervision.succeeded();
         }

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Requests;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
@@ -192,15 +193,21 @@ public final class ShardOwnerOptions {
         }
         Requests.requireTtl(leaseTtl());
         if (!restartWindow().isZero() && worker.getNodeId().isEmpty()) {
-            throw ClientErrors.restartWindowWithoutNodeId();
+            throw RegistryException.invalid(
+                    "the worker has a restart window, but no node id",
+                    "Call withNodeId() with an id that the next process will have too, such as the name of a"
+                            + " StatefulSet's pod.");
         }
         double weight = worker.getWeight();
         boolean isWeightValid = weight == 0 || (weight >= WEIGHT_MIN && weight <= WEIGHT_MAX);
         if (!isWeightValid) {
-            throw ClientErrors.weightOutOfRange(weight);
+            throw RegistryException.invalid(
+                    "the worker weight " + weight + " is out of range", "Use a weight from 0.001 to 1000.");
         }
         if (!Double.isFinite(worker.getCapacity()) || worker.getCapacity() < 0) {
-            throw ClientErrors.capacityOutOfRange(worker.getCapacity());
+            throw RegistryException.invalid(
+                    "the worker capacity " + worker.getCapacity() + " is out of range",
+                    "Use a positive number, or 0 for no limit.");
         }
     }
 

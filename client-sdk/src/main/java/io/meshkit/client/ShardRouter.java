@@ -1,6 +1,8 @@
 package io.meshkit.client;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.calls.CallErrors;
 import io.meshkit.client.internal.shards.KeySpace;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.v1.Peer;
@@ -16,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +68,7 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
             LOG.warn(
                     "Cannot route any key: {}. Check the namespace, or create its shards with omnirelay mesh"
                             + " shards create NAMESPACE --count N.",
-                    ClientErrors.noShards(namespace).detail().getMessage());
+                    noShards(namespace).detail().getMessage());
         }
         return shard.filter(Shard::hasHolder).map(this::route);
     }
@@ -78,9 +81,11 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
      */
     public ShardRoute require(String key) {
         awaitSynced();
-        Shard shard = requireKnown(shard(key), Shard::hasHolder).orElseThrow(() -> ClientErrors.noShards(namespace));
+        Shard shard = requireKnown(shard(key), Shard::hasHolder).orElseThrow(() -> noShards(namespace));
         if (!shard.hasHolder()) {
-            throw ClientErrors.shardNotHeld(namespace, shard.getShardId());
+            throw RegistryException.precondition(
+                    "no worker holds shard " + namespace + "/" + shard.getShardId(),
+                    "Retry later. To check that workers are running, run: omnirelay mesh workers list");
         }
         return route(shard);
     }
@@ -116,7 +121,7 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
     /** A stale route is worth trying, but a stale cache cannot tell that there is none. */
     private Optional<Shard> requireKnown(Optional<Shard> shard, Predicate<Shard> isUsable) {
         if (shard.filter(isUsable).isEmpty() && shards.isStale()) {
-            throw ClientErrors.shardsNotLoaded(namespace, taskStatus().lastProblem());
+            throw shardsNotLoaded(namespace, taskStatus().lastProblem());
         }
         return shard;
     }
@@ -130,7 +135,7 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
                     || !peers.awaitSynced(syncTimeout)
                     || !keySpaceUpdater.initialized.await(syncTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 RegistryException cause = taskStatus().lastProblem();
-                throw ClientErrors.shardsNotLoaded(namespace, cause);
+                throw shardsNotLoaded(namespace, cause);
             }
         } catch (InterruptedException e) {
             throw Blocking.interrupted("the shards of " + namespace, e);
@@ -193,5 +198,20 @@ public final class ShardRouter implements BackgroundTask, AutoCloseable {
                 initialized.countDown();
             }
         }
+    }
+
+    private static RegistryException noShards(String namespace) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "namespace " + namespace + " has no shards",
+                "Check the namespace, or create its shards: omnirelay mesh shards create " + namespace + " --count 64");
+    }
+
+    private static RegistryException shardsNotLoaded(String namespace, @Nullable RegistryException cause) {
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "timed out while loading the shards of namespace " + namespace
+                        + (cause == null ? "" : ": " + cause.detail().getMessage()),
+                CallErrors.CHECK_QUORUM);
     }
 }

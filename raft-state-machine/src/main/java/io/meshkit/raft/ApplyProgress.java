@@ -27,7 +27,7 @@ public final class ApplyProgress {
         this.applied = applied;
         this.snapshot = applied;
         this.indexWaiters = new IndexWaiters(applied.index(), executor, ReplicaErrors::indexNotApplied);
-        this.revisionWaiters = new IndexWaiters(revision, executor, ReplicaErrors::revisionNotApplied);
+        this.revisionWaiters = new IndexWaiters(revision, executor, ApplyProgress::revisionNotApplied);
     }
 
     public LogPosition applied() {
@@ -116,5 +116,9 @@ public final class ApplyProgress {
     public void close(RegistryException failure) {
         indexWaiters.close(failure);
         revisionWaiters.close(failure);
+    }
+
+    private static RegistryException revisionNotApplied(long revision) {
+        return ReplicaErrors.deadlineNotApplied("timed out waiting for this node to apply revision " + revision);
     }
 }

@@ -63,7 +63,7 @@ record Options(
                 case "--validate-policy" -> validatePolicy = true;
                 case "--config", "--env-file", "--set", "--format" -> {
                     if (++i == arguments.length) {
-                        throw ServerErrors.missingValue(flag);
+                        throw new ConfigException(List.of(flag + " needs a value"));
                     }
                     if (flag.equals("--set")) {
                         overrides.add(arguments[i]);
@@ -75,11 +75,11 @@ record Options(
                         config = Path.of(arguments[i]);
                     }
                 }
-                default -> throw ServerErrors.unknownFlag(flag);
+                default -> throw new ConfigException(List.of("unknown flag " + flag));
             }
         }
         if (config == null && !validatePolicy) {
-            throw ServerErrors.missingConfig();
+            throw new ConfigException(List.of("--config FILE is required"));
         }
         return new Options(config, environmentFile, overrides, check, printConfig, validatePolicy, json);
     }
@@ -88,7 +88,7 @@ record Options(
         return switch (format) {
             case "text" -> false;
             case "json" -> true;
-            default -> throw ServerErrors.unknownFormat(format);
+            default -> throw new ConfigException(List.of("--format must be text or json, but is '" + format + "'"));
         };
     }
 

@@ -2,6 +2,7 @@ package io.meshkit.server;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
@@ -63,6 +64,7 @@ import java.util.UUID;
  */
 public final class RecoveryTool {
     private static final String PRINCIPAL = "meshkit:recovery";
+    private static final String OTHER_SOURCE_HINT = "Recover from another member's data directory, or from a backup.";
 
     private final RecoveryTask task;
     private final NodeClock clock;
@@ -93,9 +95,17 @@ public final class RecoveryTool {
         } catch (RegistryException e) {
             return failureReport(e.detail());
         } catch (StartupException e) {
-            return failureReport(ServerErrors.sourceUnusable(e));
+            return failureReport(RegistryException.detail(
+                            ErrorCode.PRECONDITION_FAILED,
+                            e.reason(),
+                            e.hint().equals(StartupException.LOST_DATA_HINT) ? OTHER_SOURCE_HINT : e.hint())
+                    .build());
         } catch (IOException | StorageException e) {
-            return failureReport(ServerErrors.recoveryFailed(e));
+            return failureReport(RegistryException.detail(
+                            ErrorCode.PRECONDITION_FAILED,
+                            "the recovery failed: " + e,
+                            "Check the source and the free disk space, or recover from another source.")
+                    .build());
         }
     }
 
@@ -110,7 +120,9 @@ public final class RecoveryTool {
         }
         Path survivor = Path.of(task.getSurvivor());
         if (!task.getDryRun() && DataDirectory.isInUse(survivor)) {
-            throw ServerErrors.sourceInUse(survivor);
+            throw new StartupException(
+                    "the data directory " + survivor + " is in use by a running node",
+                    "Stop that node, then repeat the command.");
         }
         return OfflineReplica.copyOf(survivor, clusterId, RegistryState.replicated(), RocksDbStore::open, scratch);
     }
@@ -199,10 +211,12 @@ public final class RecoveryTool {
 
     private void requireUsable(StoreView view) throws StartupException {
         if (StateMeta.revision(view) == 0) {
-            throw ServerErrors.sourceEmpty(task.getSurvivor());
+            throw new StartupException(task.getSurvivor() + " holds no data", OTHER_SOURCE_HINT);
         }
         if (StateMeta.checkNotRestoring(view).isPresent()) {
-            throw ServerErrors.sourceIncomplete(task.getSurvivor());
+            throw new StartupException(
+                    "the quorum was lost during a restore, so the records in " + task.getSurvivor() + " are incomplete",
+                    "Recover from a backup.");
         }
     }
 

@@ -21,6 +21,7 @@ import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
 import io.meshkit.server.reload.ValidatedConfig;
 import io.meshkit.server.systemd.ServiceManager;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -138,7 +139,10 @@ public final class RegistryServer {
         try {
             Logging.start(config);
         } catch (IOException e) {
-            throw ServerErrors.logDirectoryNotWritable(config.directory(), e);
+            throw new StartupException(
+                    "log.directory: " + config.directory() + " cannot be written: " + FileErrors.describe(e),
+                    "Give this process write access to the directory, or set log.directory to another one.",
+                    e);
         }
     }
 

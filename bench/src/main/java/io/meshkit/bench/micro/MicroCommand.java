@@ -98,6 +98,6 @@ public final class MicroCommand implements Callable<Integer> {
     }
 
     private static RegistryException invalidRequest(String message, String hint) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
+        return RegistryException.invalid(message, hint);
     }
 }

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.adapters;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.RoleKind;
 import io.meshkit.domain.bootstrap.IssuingPolicyKind;
@@ -132,10 +131,8 @@ public final class RecordAdapters {
         }
         for (String key : keys) {
             if (findByListName(key) == null) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "unknown record kind " + key,
-                        "Choose from: " + String.join(",", listNames()) + ".");
+                throw RegistryException.invalid(
+                        "unknown record kind " + key, "Choose from: " + String.join(",", listNames()) + ".");
             }
         }
         return ALL.stream().filter(adapter -> keys.contains(adapter.key())).toList();

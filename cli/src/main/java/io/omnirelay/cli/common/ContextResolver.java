@@ -1,7 +1,10 @@
 package io.omnirelay.cli.common;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -51,7 +54,9 @@ public record ContextResolver(Path clientYaml, Source source) {
     private static @Nullable String variable(String name, Streams streams) {
         String value = streams.environment().get(name);
         if (value != null && value.isBlank()) {
-            throw CommonErrors.emptyVariable(name);
+            throw RegistryException.invalid(
+                    "the environment variable " + name + " is empty",
+                    "Set it to a path. To use the default instead, run: unset " + name);
         }
         return value;
     }
@@ -147,7 +152,7 @@ public record ContextResolver(Path clientYaml, Source source) {
         try (InputStream file = Files.newInputStream(clientYaml)) {
             return clientYaml;
         } catch (IOException e) {
-            throw CommonErrors.unreadableContext(this, e);
+            throw unreadableContext(this, e);
         }
     }
 
@@ -158,5 +163,26 @@ public record ContextResolver(Path clientYaml, Source source) {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    private static RegistryException unreadableContext(ContextResolver context, IOException cause) {
+        String problem = context.clientYaml() + " cannot be read: " + FileErrors.reason(cause);
+        String message = switch (context.source()) {
+            case OPTION -> problem;
+            case ENVIRONMENT -> VARIABLE + ": " + problem;
+            case STARTED_LAST -> "failed to load the most recently used context: " + problem;
+            case DEFAULT -> Files.exists(context.clientYaml()) ? problem : "no quorum is configured";
+        };
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, contextHint(context), cause);
+    }
+
+    private static String contextHint(ContextResolver context) {
+        if (context.source() != Source.DEFAULT) {
+            return "Specify the client.yaml of a quorum, or its directory, or a name from omnirelay context list.";
+        }
+        String selection = "with --context or " + VARIABLE + ".";
+        return Installation.ofProcess().hasServer()
+                ? "Start one with `omnirelay quorum up`, or select one " + selection
+                : "Request a client.yaml from the registry's administrator, and select it " + selection;
     }
 }

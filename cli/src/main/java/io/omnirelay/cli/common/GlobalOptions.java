@@ -1,5 +1,6 @@
 package io.omnirelay.cli.common;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.TransportMode;
@@ -26,8 +27,10 @@ public final class GlobalOptions {
             paramLabel = "NAME|FILE|DIR",
             scope = ScopeType.INHERIT,
             description =
-                    "A named context, the client.yaml of the quorum, or its directory. Default: $$OMNIRELAY_CONTEXT, then the quorum"
-                            + " that was selected or started last, then $$OMNIRELAY_STATE_DIR/quorum, ~/.omnirelay/quorum.")
+                    "A named context, the client.yaml of the quorum, or its directory. Default: $$OMNIRELAY_CONTEXT,"
+                            + " then the quorum"
+                            + " that was selected or started last, then $$OMNIRELAY_STATE_DIR/quorum,"
+                            + " ~/.omnirelay/quorum.")
     @Nullable
     String context;
 
@@ -111,7 +114,11 @@ public final class GlobalOptions {
         try {
             return JsonPathTemplate.parse(output.substring(JSONPATH.length()));
         } catch (IllegalArgumentException e) {
-            throw CommonErrors.invalidTemplate(e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "--output: " + e.getMessage(),
+                    "Specify a template such as -o jsonpath='{.peers[*].id}'. To see the fields, use -o json.",
+                    e);
         }
     }
 

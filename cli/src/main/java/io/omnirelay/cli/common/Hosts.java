@@ -29,13 +29,18 @@ public final class Hosts {
         if (!unbracketedHost.contains("%") && InetAddresses.isInetAddress(unbracketedHost)) {
             return InetAddresses.toAddrString(InetAddresses.forString(unbracketedHost));
         }
-        throw CommonErrors.invalidHost(host);
+        throw RegistryException.invalid(
+                "'" + host + "' is not a valid host",
+                "Specify a reachable host name, IPv4 address or IPv6 address, without a port or a zone.");
     }
 
     /** Rejects 0.0.0.0 and :: in any spelling. A node can listen on them, but others cannot reach it there. */
     public static void rejectWildcard(String host) {
         if (HostPort.isWildcard(host)) {
-            throw CommonErrors.wildcardHost(host);
+            throw RegistryException.invalid(
+                    "'" + host + "' is a wildcard address, so it cannot be a member's host",
+                    "Specify the name or address at which others reach the member. To listen on all interfaces, set"
+                            + " listen.host in its server.yaml.");
         }
     }
 

@@ -90,7 +90,8 @@ public final class Masks {
      */
     public Optional<FieldMask> build() {
         if (paths.isEmpty() && mergePaths.isEmpty()) {
-            throw CommonErrors.nothingToUpdate();
+            throw RegistryException.invalid(
+                    "nothing to update", "Specify at least one field to change (see --help), or --file.");
         }
         return paths.isEmpty()
                 ? Optional.empty()

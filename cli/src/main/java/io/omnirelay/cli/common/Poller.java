@@ -1,6 +1,8 @@
 package io.omnirelay.cli.common;
 
+import com.google.protobuf.util.Durations;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
@@ -98,8 +100,13 @@ public final class Poller {
                 long waited = now - (timeout == null ? changedNanos : startNanos);
                 if (waited >= (timeout == null ? STALL_TIMEOUT : timeout).toNanos()) {
                     throw timeout == null
-                            ? CommonErrors.stalled(unmetCondition.get(), Duration.ofNanos(waited), resumeOption)
-                            : CommonErrors.timedOut(unmetCondition.get(), Duration.ofNanos(waited), resumeOption);
+                            ? stoppedWaiting(
+                                    "nothing has changed for ",
+                                    unmetCondition.get(),
+                                    Duration.ofNanos(waited),
+                                    resumeOption)
+                            : stoppedWaiting(
+                                    "not done after ", unmetCondition.get(), Duration.ofNanos(waited), resumeOption);
                 }
                 var unused = stopped.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
             }
@@ -121,5 +128,15 @@ public final class Poller {
             String message = "no answer, trying again: " + e.detail().getMessage();
             return Optional.of(new UnmetCondition(message, message));
         }
+    }
+
+    private static RegistryException stoppedWaiting(
+            String prefix, UnmetCondition condition, Duration waited, String resumeOption) {
+        return RegistryException.precondition(
+                prefix + Names.format(Durations.fromMillis(waited.toMillis())) + ": " + condition.errorText(),
+                "This command has stopped, but the steps that it has started continue. To wait again, repeat the"
+                        + " command"
+                        + (resumeOption.isEmpty() ? "," : " with " + resumeOption + ", and")
+                        + " with a longer --timeout if needed.");
     }
 }

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.common;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -37,7 +38,7 @@ public enum ServerLevel {
         boolean isStarting = status.getFeatureLevelMax() > FeatureLevel.OLDEST_SERVED
                 && status.getTrouble().isEmpty();
         if (status.getFeatureLevel() < FeatureLevel.OLDEST_SERVED && !isStarting) {
-            throw CommonErrors.quorumTooOld(status);
+            throw quorumTooOld(status);
         }
         return SUPPORTED;
     }
@@ -45,7 +46,7 @@ public enum ServerLevel {
     /** Throws if the member's version is too old to serve in one quorum with this version. */
     public static void requireRecentVersion(GetQuorumStatusResponse member) {
         if (member.getFeatureLevelMax() < FeatureLevel.OLDEST_SERVED) {
-            throw CommonErrors.quorumTooOld(member);
+            throw quorumTooOld(member);
         }
     }
 
@@ -56,5 +57,23 @@ public enum ServerLevel {
             case GrantAccessRequest grant -> isRestrictedGrant(grant.getBinding());
             default -> false;
         };
+    }
+
+    /** Returns the error for a member whose version or feature level this version does not work with. */
+    private static RegistryException quorumTooOld(GetQuorumStatusResponse status) {
+        if (status.getFeatureLevelMax() > FeatureLevel.OLDEST_SERVED) {
+            return RegistryException.precondition(
+                    status.getTrouble(), "See the members and their versions with: omnirelay quorum status");
+        }
+        return RegistryException.precondition(
+                "the quorum is too old for this command: " + status.getNode() + " runs version " + status.getVersion()
+                        + " at feature level " + FeatureLevel.ofMember(status.getFeatureLevel()) + ", and level "
+                        + FeatureLevel.OLDEST_SERVED + " is needed",
+                status.getFeatureLevelMax() >= FeatureLevel.OLDEST_SERVED
+                        ? "Once all members run this version or a later one, run: omnirelay quorum upgrade finalize"
+                                + " --yes"
+                        : "Stop all members and start them with this version, or upgrade them one release at a time to "
+                                + FeatureLevel.OLDEST_SERVED_VERSION
+                                + ". Until then, use the omnirelay of their version.");
     }
 }

@@ -16,6 +16,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessMode;
@@ -143,7 +144,8 @@ public final class Session implements AutoCloseable {
             direct.close();
             throw RegistryException.of(
                     ErrorCode.NO_QUORUM,
-                    "client.yaml has only the address of a load balancer, and no member can be reached from here at its own address",
+                    "client.yaml has only the address of a load balancer, and no member can be reached from here at its"
+                            + " own address",
                     "The quorum may be healthy. Run this command on a machine that reaches the members: " + members
                             + ".");
         }
@@ -197,7 +199,12 @@ public final class Session implements AutoCloseable {
         try {
             file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
         } catch (IOException e) {
-            throw CommonErrors.unreadableToken(file, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot read the token file " + file + ": " + FileErrors.reason(e),
+                    "Check tokenFile in client.yaml. An administrator can create a new context with: omnirelay mesh"
+                            + " access grant NAME --as KIND --context-out DIR",
+                    e);
         }
     }
 
@@ -267,7 +274,10 @@ public final class Session implements AutoCloseable {
     /** Throws if the message is a restricted grant, and the server may be too old to enforce the restriction. */
     public void requireEnforced(Message message) {
         if (ServerLevel.isRestrictedGrant(message) && level() == ServerLevel.UNKNOWN) {
-            throw CommonErrors.levelNotReadable();
+            throw RegistryException.precondition(
+                    "the server may be too old to restrict a binding to locks or peer roles, and this credential may"
+                            + " not read the quorum's status to check that",
+                    "Run the command with an administrator's credential, or upgrade the servers.");
         }
     }
 

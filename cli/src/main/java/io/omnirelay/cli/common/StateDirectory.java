@@ -1,5 +1,8 @@
 package io.omnirelay.cli.common;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.internal.files.StateLocation;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
@@ -74,7 +77,11 @@ public record StateDirectory(Path path) {
                 forgetEndedSessions();
             }
         } catch (IOException e) {
-            throw CommonErrors.stateDirectoryNotWritable(path, e);
+            throw RegistryException.of(
+                    ErrorCode.INTERNAL,
+                    "cannot write to the state directory " + path + ": " + FileErrors.reason(e),
+                    "Set OMNIRELAY_STATE_DIR to a writable directory.",
+                    e);
         }
     }
 

@@ -3,6 +3,8 @@ package io.omnirelay.cli.common;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.api.internal.ListResponses;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.ReadInfo;
@@ -55,7 +57,11 @@ public final class VisibleReads {
     /** Throws if a limited result about the kind of record could only be empty, which would look as if nothing existed. */
     public void requireSome(MethodDescriptor<?, ?> method, String kind) {
         if (RecordKinds.names().contains(kind) && !session.rights().mayCall(method, RecordKinds.ofName(kind))) {
-            throw CommonErrors.kindNotCovered(kind);
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "your rights do not cover this command for any record of the kind " + kind,
+                    "An administrator can grant the role mesh.read for your records, without a limit to certain RPCs."
+                            + " To see your rights, run: omnirelay mesh whoami");
         }
     }
 
@@ -72,7 +78,8 @@ public final class VisibleReads {
         if (info.getLimited() && !limited) {
             limited = true;
             streams.note(
-                    "the result is limited to the records that your rights cover for this command. To see them, run: omnirelay mesh whoami");
+                    "the result is limited to the records that your rights cover for this command. To see them, run:"
+                            + " omnirelay mesh whoami");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.console;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.GlobalOptions;
@@ -8,6 +10,7 @@ import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.platform.Platform;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
@@ -45,7 +48,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (port < 0 || port > 65_535) {
-            throw ConsoleErrors.invalidPort(port);
+            throw RegistryException.invalid("--port is not a valid port: " + port, "Specify 1 to 65535.");
         }
         ContextResolver resolver = ContextResolver.resolve(global.context(), streams);
         ClientContext context = Session.load(resolver.requireReadable());
@@ -72,7 +75,11 @@ public final class ConsoleCommand implements Callable<Integer> {
         try {
             return LoopbackProxy.start(port, nodeClient);
         } catch (IOException e) {
-            throw ConsoleErrors.cannotListen(port, e);
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "failed to listen on 127.0.0.1:" + port + ": " + FileErrors.reason(e),
+                    "Specify a free port, or omit --port.",
+                    e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.console;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
@@ -89,7 +90,12 @@ final class NodeHttpClient implements AutoCloseable {
             }
         }
         if (addresses.isEmpty()) {
-            throw ConsoleErrors.noHttpsEndpoint(nodeId);
+            throw RegistryException.invalid(
+                    "client.yaml has no endpoint with an HTTPS port" + (nodeId == null ? "" : " for node " + nodeId),
+                    nodeId == null
+                            ? "Add httpsPort to the endpoints of client.yaml."
+                            : "Check that --node matches an endpoint in client.yaml, and that the endpoint has"
+                                    + " httpsPort.");
         }
         boolean usesCertificate = context.certificate() != null && context.key() != null;
         HttpClient http = HttpClient.newBuilder()
@@ -120,7 +126,12 @@ final class NodeHttpClient implements AutoCloseable {
             tls.init(keyManagers, trustManagers, null);
             return tls;
         } catch (IOException | IllegalArgumentException | GeneralSecurityException e) {
-            throw ConsoleErrors.unusableCertificates(e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "failed to load the context's TLS files: "
+                            + (e instanceof IOException ioError ? FileErrors.describe(ioError) : e.getMessage()),
+                    "Check ca, certificate and key in client.yaml.",
+                    e);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.context;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.common.ContextResolver;
@@ -109,7 +111,10 @@ public final class ContextCommand {
         var unused = Session.load(file);
         Optional<Path> other = contexts.find(name).filter(existingPath -> !existingPath.equals(file));
         if (other.isPresent() && !replace) {
-            throw ContextErrors.alreadyExists(name, other.get());
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "context " + name + " already exists, and refers to " + other.get(),
+                    "Choose another name, or add --replace.");
         }
         // Stores the name. If this replaces the selected context, its new file is then selected.
         contexts.put(name, file);
@@ -192,6 +197,10 @@ public final class ContextCommand {
     }
 
     private Path require(String name) {
-        return contexts.find(name).orElseThrow(() -> ContextErrors.notFound(name));
+        return contexts.find(name)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "there is no context " + name,
+                        "See omnirelay context list, or add it with omnirelay context create NAME FILE."));
     }
 }

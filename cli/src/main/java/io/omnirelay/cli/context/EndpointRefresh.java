@@ -1,5 +1,6 @@
 package io.omnirelay.cli.context;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.ListRegionsRequest;
@@ -25,7 +26,10 @@ final class EndpointRefresh {
             return context;
         }
         if (!force && !CurrentMembers.areDirect(context.endpoints(), endpoints)) {
-            throw ContextErrors.indirectEndpoints();
+            throw RegistryException.precondition(
+                    "the context's endpoints were not replaced, because they seem to belong to a load balancer or a"
+                            + " proxy: none of them is a member's address",
+                    "Add --force if this machine can reach the members directly.");
         }
         return new ClientContext(
                 context.name(),

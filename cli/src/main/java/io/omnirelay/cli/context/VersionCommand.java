@@ -117,7 +117,11 @@ public final class VersionCommand implements Callable<Integer> {
                             node,
                             e.getCause() instanceof RegistryException registryError
                                     ? registryError
-                                    : ContextErrors.versionQueryFailed(e));
+                                    : RegistryException.of(
+                                            ErrorCode.INTERNAL,
+                                            "unexpected error while querying a node's version: " + e,
+                                            "To check the nodes, run: omnirelay quorum status",
+                                            e));
                 }
             });
             if (servers.isEmpty()) {

@@ -1,7 +1,6 @@
 package io.omnirelay.cli.doctor;
 
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.client.MeshKitClient;
@@ -107,7 +106,7 @@ public final class IsolationChecks {
                 + openServices.stream().map(Service::getName).collect(Collectors.joining(", "));
         String help = "Restrict each service to its intended roles: " + RESTRICT_COMMAND + "NAME --role ROLE";
         if (mustReject) {
-            throw RegistryException.of(ErrorCode.PRECONDITION_FAILED, observation, help);
+            throw RegistryException.precondition(observation, help);
         }
         if (!openServices.isEmpty()) {
             notes.accept(observation + ". " + help);
@@ -255,9 +254,11 @@ public final class IsolationChecks {
         if (!ids.isEmpty()) {
             findings.add(Check.ISOLATION.ok(
                     "quorum",
-                    "these bindings are limited by cluster or labels but not by role, so their holders can register peers"
+                    "these bindings are limited by cluster or labels but not by role, so their holders can register"
+                            + " peers"
                             + " in any service: " + String.join(", ", ids) + ". Replace them using"
-                            + " omnirelay mesh access bindings create --id ID --principal NAME --role ROLE --peer-role ROLE,"
+                            + " omnirelay mesh access bindings create --id ID --principal NAME --role ROLE --peer-role"
+                            + " ROLE,"
                             + " or keep"
                             + " other clusters out of a service with: " + RESTRICT_COMMAND + "NAME --cluster ID"));
         }

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.file;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
@@ -8,6 +9,7 @@ import io.omnirelay.cli.input.InputErrors;
 import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Names;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -84,7 +86,10 @@ public final class ConfigContent {
         try (InputStream in = file.equals("-") ? standardInput : Files.newInputStream(Path.of(file))) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
-                throw ImportFileErrors.documentTooLarge(file);
+                throw RegistryException.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        file + " is too large for a config document, which holds at most 512 KiB",
+                        "Split it into several documents.");
             }
             Charset charset = charset(bytes);
             String text = decode(file, bytes, charset);
@@ -97,7 +102,11 @@ public final class ConfigContent {
             notes.accept(file + " is in " + charset + ", and is converted to UTF-8");
             return TextFiles.withoutByteOrderMark(text);
         } catch (IOException e) {
-            throw ImportFileErrors.unreadableDocument(file, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    file + " cannot be read: " + FileErrors.reason(e),
+                    "Specify a text file, or - for standard input.",
+                    e);
         }
     }
 

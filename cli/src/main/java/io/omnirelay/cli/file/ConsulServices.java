@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.omnirelay.cli.input.InputErrors;
@@ -68,7 +69,10 @@ final class ConsulServices {
                 return Optional.empty();
             }
             if (HCL.matcher(headText).find()) {
-                throw ImportFileErrors.hclNotSupported(file.name());
+                throw RegistryException.invalid(
+                        file.name() + " is in HCL, and only Consul's JSON can be imported",
+                        "Import the services from the running Consul agent instead: curl"
+                                + " localhost:8500/v1/agent/services | omnirelay mesh import -");
             }
             if (!CONSUL_JSON_START.matcher(headText).find() || !services.add(JsonTrees.parseLenient(fullReader))) {
                 return Optional.empty();
@@ -78,12 +82,21 @@ final class ConsulServices {
                 throw file.readError(codingError);
             }
             Matcher position = Pattern.compile("line \\d+ column \\d+").matcher(String.valueOf(e.getMessage()));
-            throw ImportFileErrors.malformedJson(
-                    file.name(), position.results().findFirst().map(MatchResult::group));
+            throw RegistryException.invalid(
+                    file.name() + " is malformed JSON"
+                            + position.results()
+                                    .findFirst()
+                                    .map(MatchResult::group)
+                                    .map(text -> " at " + text)
+                                    .orElse(""),
+                    "Nothing was sent. Correct the file.");
         } catch (IOException e) {
             throw file.readError(e);
         } catch (IllegalStateException | UnsupportedOperationException e) {
-            throw ImportFileErrors.wrongFieldType(file.name());
+            throw RegistryException.invalid(
+                    file.name() + " has a Consul service with a field of the wrong type",
+                    "Nothing was sent. Check that each service is an object, and that its name, address, port, each tag"
+                            + " and each meta value are strings or numbers.");
         }
         if (!services.problems.isEmpty()) {
             throw InputErrors.invalidContent(file.name(), String.join("\n  ", services.problems));

@@ -1,6 +1,10 @@
 package io.omnirelay.cli.file;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -26,7 +30,9 @@ final class InputNames {
         for (String name : names) {
             // An empty path would be the working directory.
             if (name.isBlank()) {
-                throw ImportFileErrors.blankName();
+                throw RegistryException.invalid(
+                        "a file name is empty",
+                        "Nothing was sent. If the name comes from a variable, check that it is set.");
             }
             files.addAll(!name.equals("-") && Files.isDirectory(Path.of(name)) ? filesIn(name) : List.of(name));
         }
@@ -59,11 +65,23 @@ final class InputNames {
                         }
                     });
         } catch (IOException e) {
-            throw ImportFileErrors.unreadableDirectory(name, e);
+            throw unreadableDirectory(name, e);
         }
         if (files.isEmpty()) {
-            throw ImportFileErrors.emptyDirectory(name);
+            throw RegistryException.invalid(
+                    name + " has no files that end in .yaml, .yml or .json",
+                    "Nothing was sent. Specify the directory that contains the records.");
         }
         return files.stream().sorted().toList();
+    }
+
+    private static RegistryException unreadableDirectory(String directory, IOException cause) {
+        String file =
+                cause instanceof FileSystemException error && error.getFile() != null ? error.getFile() : directory;
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                file + " cannot be read: " + FileErrors.reason(cause),
+                "Nothing was sent. Check the permissions and links in " + directory + ".",
+                cause);
     }
 }

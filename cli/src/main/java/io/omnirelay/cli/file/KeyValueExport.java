@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
@@ -90,7 +91,15 @@ public final class KeyValueExport {
                 | IllegalStateException
                 | IllegalArgumentException
                 | UnsupportedOperationException e) {
-            throw ImportFileErrors.malformedExport(file, source, syntaxError(text), e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    file + " is not a complete export of " + source
+                            + syntaxError(text).map(error -> ": " + error).orElse(""),
+                    "Create it with: "
+                            + (source.equals("etcd")
+                                    ? "etcdctl get --prefix PREFIX -w json"
+                                    : "consul kv export PREFIX"),
+                    e);
         }
         return this;
     }
@@ -116,7 +125,9 @@ public final class KeyValueExport {
     private void addEtcdResponse(JsonObject response) {
         required(response, "header");
         if (response.has("more") && response.get("more").getAsBoolean()) {
-            throw ImportFileErrors.partialExport(file);
+            throw RegistryException.invalid(
+                    file + " has only some of the keys, because etcd truncated the result",
+                    "Export them again without --limit.");
         }
         JsonElement entries = response.has("kvs") ? response.get("kvs") : new JsonArray();
         for (JsonElement element : entries.getAsJsonArray()) {
@@ -283,12 +294,17 @@ public final class KeyValueExport {
                             ", ", siblings.stream().limit(PROBLEMS_SHOWN_MAX).toList()));
         }
         if (values.isEmpty() && problems.isEmpty()) {
-            throw ImportFileErrors.noKeys(file, prefix);
+            throw RegistryException.invalid(
+                    file + " has no keys" + (prefix.isEmpty() ? "" : " under " + prefix),
+                    "Check the prefix, and that the credential used for the export may read these keys.");
         }
         if (skipInvalid) {
             problems.forEach(problem -> notes.accept(problem + "; it is skipped"));
         } else if (!problems.isEmpty()) {
-            throw ImportFileErrors.invalidKeys(file, problems, PROBLEMS_SHOWN_MAX);
+            throw RegistryException.invalid(
+                    file + " has keys that cannot be imported (" + problems.size() + "):\n  "
+                            + String.join("\n  ", problems.subList(0, Math.min(problems.size(), PROBLEMS_SHOWN_MAX))),
+                    "Nothing was sent. Select other keys with --prefix, or skip these with --skip-invalid.");
         }
     }
 }

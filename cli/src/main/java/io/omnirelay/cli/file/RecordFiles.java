@@ -91,7 +91,10 @@ final class RecordFiles implements Records {
 
     private void checkMeshFile(Source source) {
         if (source.text.isTruncated(MeshFile.FIRST_LINE, MeshFile.LAST_LINE)) {
-            throw ImportFileErrors.truncatedExport(source.text.name());
+            throw RegistryException.invalid(
+                    source.text.name() + " is truncated: the export's last line, '" + MeshFile.LAST_LINE
+                            + "', is missing",
+                    "Nothing was sent. Use a complete export; to import this file anyway, remove its first line.");
         }
         Faults errors = new Faults(source.text.name());
         source.isLimited = MeshFile.read(source.text, errors, RecordAdapters.ALL, (kind, record, recordNode, path) -> {

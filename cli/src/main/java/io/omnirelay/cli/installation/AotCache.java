@@ -84,7 +84,11 @@ public record AotCache(Path file, AotSources sources) {
      */
     public void complete(String fingerprint) throws IOException {
         if (!sources.fingerprint().equals(Optional.of(fingerprint))) {
-            throw InstallationErrors.jarsChanged(sources.library());
+            throw RegistryException.precondition(
+                    "cannot create a startup cache: the jars in " + sources.library()
+                            + " changed while it was being built",
+                    "Everything works without the caches, but starts more slowly. To try again, run: omnirelay quorum"
+                            + " train");
         }
         Files.move(pendingCacheFile(), file, StandardCopyOption.ATOMIC_MOVE);
         try (TemporaryFile text = TemporaryFile.createNextTo(fingerprintFile(), Access.DEFAULT)) {

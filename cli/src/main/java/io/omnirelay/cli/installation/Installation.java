@@ -94,7 +94,9 @@ public record Installation(String java, String classPath, Optional<Path> home) {
      */
     public Installation requireServer() {
         if (!hasServer()) {
-            throw InstallationErrors.serverNotInstalled();
+            throw RegistryException.invalid(
+                    "this command needs the server, and the package omnirelay-cli does not include it",
+                    "Install the package meshkit-registry; see docs/operations/install.md.");
         }
         return this;
     }

@@ -59,8 +59,7 @@ public final class BulkChange {
                 || !flags.requestId.isEmpty()
                 || flags.requestApproval
                 || !flags.approval.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     option + " cannot be used with --if-match, --request-id, --request-approval or --approval",
                     "These options apply to one change. Omit them, or specify a single record.");
         }

@@ -149,8 +149,7 @@ public final class RecordWrite {
                 .map(Difference::field)
                 .toList();
         if (!dropped.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
+            throw RegistryException.precondition(
                     "nothing was changed, because that would reset these settings of " + adapter.noun() + " "
                             + RecordKinds.nameOf(fresh) + ": " + String.join(", ", dropped),
                     "To change only what you specify, use the command update. To reset the rest, add --replace.");

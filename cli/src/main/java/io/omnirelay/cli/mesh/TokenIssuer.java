@@ -60,8 +60,7 @@ public record TokenIssuer<R extends Message>(
         try (Session session = mesh.session()) {
             R response = session.call(method, request, flags.options());
             if (secret.apply(response).isEmpty()) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
+                throw RegistryException.precondition(
                         description.apply(response)
                                 + " was issued by an earlier request, and its secret is not shown again",
                         "Revoke it and issue another.");
@@ -98,7 +97,8 @@ public record TokenIssuer<R extends Message>(
             mesh.streams()
                     .err()
                     .println("note: " + description.apply(response)
-                            + " was issued by an earlier request, and its secret is not shown again: revoke it and issue"
+                            + " was issued by an earlier request, and its secret is not shown again: revoke it and"
+                            + " issue"
                             + " another");
         }
     }

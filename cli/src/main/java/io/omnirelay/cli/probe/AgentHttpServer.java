@@ -1,6 +1,7 @@
 package io.omnirelay.cli.probe;
 
 import com.sun.net.httpserver.HttpServer;
+import io.meshkit.api.RegistryException;
 import io.meshkit.probes.ProbeMetric;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;
@@ -28,7 +29,9 @@ final class AgentHttpServer {
             URI uri = URI.create("//" + address);
             server = HttpServer.create(new InetSocketAddress(uri.getHost(), uri.getPort()), 0);
         } catch (IOException | IllegalArgumentException e) {
-            throw ProbeErrors.cannotListen(address, e);
+            throw RegistryException.invalid(
+                    "cannot listen on " + address + ": " + e.getMessage(),
+                    "Set --listen to HOST:PORT, with an address of this machine and a free port.");
         }
         route(
                 server,

@@ -76,7 +76,9 @@ final class ProbeAgent {
                         configFile.toAbsolutePath().toString(), InputStream.nullInputStream(), ProbeFile.newBuilder())
                 .build();
         if (file.getProbesCount() == 0) {
-            throw ProbeErrors.noProbes(configFile);
+            throw RegistryException.invalid(
+                    configFile + " has no probes",
+                    "Add at least one probe. For an example, see docs/operations/probes.md");
         }
         if (file.equals(activeConfig)) {
             return false;
@@ -113,7 +115,9 @@ final class ProbeAgent {
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS)) {
             if (lock.tryLock() == null) {
-                throw ProbeErrors.directoryInUse(files.directory());
+                throw RegistryException.precondition(
+                        "another probe agent is using the directory " + files.directory(),
+                        "Stop that agent, or specify another directory with --data.");
             }
             log(scheduler.latest().size() + " probes running; results and reports: " + files.directory());
             Thread.startVirtualThread(() ->

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.probe;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;
 import io.omnirelay.cli.common.GlobalOptions;
@@ -114,7 +116,10 @@ public final class ProbeCommand {
             throws IOException {
         AgentFiles files = new AgentFiles(data);
         if (!Files.isDirectory(files.results())) {
-            throw ProbeErrors.noResults(data);
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    data + " contains no probe results",
+                    "Specify the same --data directory as for omnirelay probe run.");
         }
         Instant now = Instant.now();
         streams.out()
@@ -127,7 +132,8 @@ public final class ProbeCommand {
         try {
             return LocalDate.parse(day);
         } catch (DateTimeParseException e) {
-            throw ProbeErrors.invalidDay(day);
+            throw RegistryException.invalid(
+                    "--day: " + day + " is not a valid date", "Specify a date such as 2026-12-24.");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.quorum;
 
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityServiceGrpc;
 import io.meshkit.v1.GetServerTrustRequest;
@@ -108,7 +109,8 @@ final class CaCommand {
         CaRotation.Kind kind = Stream.of(CaRotation.Kind.values())
                 .filter(item -> item.toString().equals(name))
                 .findFirst()
-                .orElseThrow(() -> QuorumErrors.unknownCa(name));
+                .orElseThrow(() -> RegistryException.invalid(
+                        "CA: '" + name + "' is not a CA of the quorum", "Specify client, workload, member or raft."));
         try (Session session = quorum.session()) {
             new CaRotation(session, layout(), kind, quorum.streams(), clientsReady, force, reason).run();
         }

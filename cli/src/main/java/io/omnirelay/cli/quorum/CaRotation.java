@@ -129,7 +129,12 @@ record CaRotation(
                 // Workloads receive the new CA when they renew, so all must renew before the members sign with it.
                 List<String> pendingNames = unrenewedWorkloads("trusted");
                 if (kind == Kind.MEMBER && !clientsReady) {
-                    throw QuorumErrors.clientsNeedNewCa(kind);
+                    throw rotationPaused(
+                            kind,
+                            "every client needs the new CA certificate first",
+                            "Run omnirelay quorum ca fetch for each context. If there are other regions, run omnirelay"
+                                    + " quorum link again for every region, with --trust set to the others' current"
+                                    + " tls/ca.pem. Then repeat the command with --clients-ready.");
                 }
                 requireRenewed(pendingNames, "to receive the new CA");
             }
@@ -152,7 +157,12 @@ record CaRotation(
             streams.err().println("renewed " + session.context().certificate());
         }
         if (kind == Kind.CLIENT && !clientsReady) {
-            throw QuorumErrors.clientsNeedNewCertificates(kind);
+            throw rotationPaused(
+                    kind,
+                    "client certificates from the old CA will stop working in the next step",
+                    "Replace all other copies of the administrator's certificate. If there are other regions, run"
+                            + " omnirelay quorum link again for every region, with --trust set to the others' current"
+                            + " tls/ca.pem. Then repeat the command with --clients-ready.");
         }
         retire(newCa);
         keys.retireBefore(newCa.certificate());
@@ -166,7 +176,10 @@ record CaRotation(
             pendingNames = sendStep(Step.STEP_RETIRE, newCa);
         }
         if (!pendingNames.isEmpty()) {
-            throw QuorumErrors.membersUseOldCa(kind, pendingNames);
+            throw rotationPaused(
+                    kind,
+                    "these members still present certificates from the old CA: " + String.join(", ", pendingNames),
+                    "Check their logs to see why renewal fails, and then repeat the command.");
         }
     }
 
@@ -222,7 +235,16 @@ record CaRotation(
 
     private void requireRenewed(List<String> pendingNames, String explanation) {
         if (!force && !pendingNames.isEmpty()) {
-            throw QuorumErrors.workloadsNotRenewed(kind, explanation, pendingNames);
+            throw rotationPaused(
+                    kind,
+                    "workloads must renew their certificates " + explanation + " (" + pendingNames.size()
+                            + " left, such as " + pendingNames.getFirst() + ")",
+                    "Repeat the command once those certificates have been renewed or have expired. To proceed now, add"
+                            + " --force; those workloads may then have to join again.");
         }
+    }
+
+    private static RegistryException rotationPaused(Kind kind, String reason, String hint) {
+        return RegistryException.precondition("the rotation of the " + kind + " CA is paused: " + reason, hint);
     }
 }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.quorum;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.LocalRegions;
@@ -53,7 +55,10 @@ final class DownCommand implements Callable<Integer> {
         Layout layout = Layout.of(resolver.directory());
 
         if (!QuorumFiles.exist(layout)) {
-            throw QuorumErrors.noQuorum(layout);
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "no quorum in " + layout.directory(),
+                    "Specify the quorum's directory with --data.");
         }
         resolver.noteImplicitSelection(quorum.streams());
         return stop(layout, "");
@@ -69,7 +74,10 @@ final class DownCommand implements Callable<Integer> {
         NodeMarks marks = new NodeMarks(layout);
         String onlyNode = quorum.global().node();
         if (onlyNode != null && !marks.nodes().contains(onlyNode)) {
-            throw QuorumErrors.nodeNotInDirectory(onlyNode, layout, marks.nodes());
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "no node " + onlyNode + " in " + layout.directory(),
+                    QuorumErrors.specifyOneOf(marks.nodes()));
         }
         List<NodeProcess> nodes = marks.nodes().stream()
                 .map(node -> new NodeProcess(layout, node))

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
@@ -79,7 +80,10 @@ final class HashCommand implements Callable<Integer> {
                 throw result.failures().getFirst();
             }
             if (result.comparedNone()) {
-                throw QuorumErrors.hashesNotCompared();
+                throw RegistryException.of(
+                        ErrorCode.NO_QUORUM,
+                        "no hashes were compared, because each node was at another revision",
+                        "Retry when there are fewer writes.");
             }
             return 0;
         }
@@ -95,8 +99,8 @@ final class HashCommand implements Callable<Integer> {
             if (diverged) {
                 streams.err().println("error: CORRUPTION: nodes at the same revision have different hashes");
                 streams.err()
-                        .println(
-                                "hint: A node whose hashes differ from the majority's may have corrupted data. See \"Corrupted data\" in docs/operations/disks.md");
+                        .println("hint: A node whose hashes differ from the majority's may have corrupted data. See"
+                                + " \"Corrupted data\" in docs/operations/disks.md");
             }
         } else {
             List<Mapping> nodes = hashes.stream()
@@ -115,8 +119,8 @@ final class HashCommand implements Callable<Integer> {
         }
         if (!result.atSameRevision()) {
             streams.err()
-                    .println(
-                            "warning: nodes at different revisions were not compared. Retry when there are fewer writes.");
+                    .println("warning: nodes at different revisions were not compared. Retry when there are fewer"
+                            + " writes.");
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.quorum;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.quorum.files.Layout;
@@ -61,7 +63,10 @@ final class InitCommand implements Callable<Integer> {
         check(hosts, sharedHosts, basePort);
         Layout layout = quorum.newLayout();
         if (QuorumFiles.exist(layout)) {
-            throw QuorumErrors.quorumExists(layout);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    layout.directory() + " already contains a quorum",
+                    "Specify an empty or new directory with --data.");
         }
         QuorumFiles.checkUsable(layout);
         QuorumFiles.create(layout, NodeSpec.onHosts(Hosts.canonical(hosts), basePort), Hosts.canonical(sharedHosts));
@@ -74,10 +79,13 @@ final class InitCommand implements Callable<Integer> {
 
     static void check(List<String> hosts, List<String> sharedHosts, int basePort) {
         if (hosts.size() > 7 || hosts.size() % 2 == 0) {
-            throw QuorumErrors.invalidHostCount(hosts);
+            throw RegistryException.invalid(
+                    "--host: " + hosts.size() + " hosts are not a valid quorum size", "Specify 1, 3, 5 or 7 hosts.");
         }
         if (new HashSet<>(Hosts.canonical(hosts)).size() < hosts.size()) {
-            throw QuorumErrors.duplicateHost(hosts);
+            throw RegistryException.invalid(
+                    "--host: '" + String.join(",", hosts) + "' lists a host twice",
+                    "Specify a different host for each node.");
         }
         // Throws if a host name is invalid.
         sharedHosts.forEach(Hosts::canonical);

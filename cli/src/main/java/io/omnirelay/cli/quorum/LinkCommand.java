@@ -1,5 +1,7 @@
 package io.omnirelay.cli.quorum;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.quorum.files.Layout;
@@ -48,7 +50,10 @@ final class LinkCommand implements Callable<Integer> {
         ContextResolver resolver = quorum.resolveLocalContext();
         Layout layout = Layout.of(resolver.directory());
         if (!QuorumFiles.exist(layout) || !Files.exists(layout.tls("ca.key"))) {
-            throw QuorumErrors.noQuorumWithCaKey(layout);
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    layout.directory() + " does not contain a quorum with its CA key, tls/ca.key",
+                    "Set --data to the directory that quorum init or quorum up created.");
         }
         resolver.noteImplicitSelection(quorum.streams());
         List<Path> changedFiles = new LinkFiles(layout)

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.quorum;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
@@ -96,7 +98,11 @@ final class LogsCommand implements Callable<Integer> {
             }
         }
         if (logs.values().stream().noneMatch(Files::exists)) {
-            throw QuorumErrors.noLogs(resolver.directory());
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "no logs found: no node in " + resolver.directory() + " was started by quorum up",
+                    "Specify the quorum's directory with --data. For a node that runs as a service or in a container,"
+                            + " use journalctl or kubectl logs.");
         }
         // Prints which quorum is used if the user did not name it explicitly.
         resolver.noteImplicitSelection(quorum.streams());
@@ -113,7 +119,10 @@ final class LogsCommand implements Callable<Integer> {
         List<String> requestedNodes = nodes.isEmpty() && option != null ? List.of(option) : nodes;
         for (String node : requestedNodes) {
             if (logs.keySet().stream().noneMatch(name -> matchesName(name, node))) {
-                throw QuorumErrors.nodeNotLocal(node, logs.keySet());
+                throw RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "no node " + node + " on this machine",
+                        QuorumErrors.specifyOneOf(logs.keySet()));
             }
         }
         logs.keySet()

@@ -137,7 +137,10 @@ final class MemberJoinCommand implements Callable<Integer> {
                 Hosts.canonical(identity.answer().getCertificate().getMember().getHostsList());
         String selectedHost = host == null ? hosts.get(0) : Hosts.canonical(host);
         if (!hosts.contains(selectedHost) && !LOOPBACK.contains(selectedHost)) {
-            throw QuorumErrors.hostNotInCertificate(selectedHost, node, hosts);
+            throw RegistryException.invalid(
+                    "--host: '" + selectedHost + "' is not in the certificate of " + node,
+                    "Repeat the command with one of " + String.join(", ", hosts)
+                            + ". You do not need a new join token.");
         }
         return selectedHost;
     }
@@ -155,7 +158,9 @@ final class MemberJoinCommand implements Callable<Integer> {
             Hosts.rejectWildcard(host);
         }
         if (!node.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw QuorumErrors.invalidNodeId(node);
+            throw RegistryException.invalid(
+                    "NODE: '" + node + "' is not a valid node id",
+                    "Specify 1 to 63 letters, digits, dots, underscores or dashes, starting with a letter or digit.");
         }
         if (basePort < 1 || basePort > BASE_PORT_MAX) {
             throw QuorumErrors.basePortOutOfRange(basePort, BASE_PORT_MAX);

@@ -41,6 +41,7 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions("--consistency")
 final class MembersCommand {
     private static final long POLL_MS = 300;
+    private static final String REPEAT_HINT = "Repeat the command. It resumes where it stopped.";
 
     @ParentCommand
     QuorumCommand quorum;
@@ -172,7 +173,8 @@ final class MembersCommand {
 
     private static void requireYes(boolean yes, String action) {
         if (!yes) {
-            throw QuorumErrors.removalNotConfirmed(action);
+            throw RegistryException.invalid(
+                    "confirmation is required to " + action, "Removing a member is permanent. Add --yes to confirm.");
         }
     }
 
@@ -182,7 +184,10 @@ final class MembersCommand {
             return awaitChange(session, beginChange(session, method, request));
         } catch (RegistryException e) {
             // The usual hint is about request ids, which a change of members does not need.
-            throw e.code() == ErrorCode.LEADERSHIP_LOST ? QuorumErrors.withRepeatHint(e) : e;
+            throw e.code() == ErrorCode.LEADERSHIP_LOST
+                    ? new RegistryException(
+                            e.detail().toBuilder().setHint(REPEAT_HINT).build())
+                    : e;
         }
     }
 
@@ -210,7 +215,11 @@ final class MembersCommand {
             pause();
             change = listMembers(session).getChange();
             if (!change.getStartedAt().equals(startResponse.getChange().getStartedAt())) {
-                throw QuorumErrors.memberChangeLost();
+                throw RegistryException.of(
+                        ErrorCode.LEADERSHIP_LOST,
+                        "the membership change may be incomplete: the leader no longer reports its progress, possibly"
+                                + " because a new leader was elected",
+                        REPEAT_HINT);
             }
         }
         if (change.getPhase().equals("done") && !change.getKind().equals("add")) {
@@ -271,7 +280,11 @@ final class MembersCommand {
             Thread.sleep(POLL_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw QuorumErrors.memberChangeInterrupted(e);
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "interrupted while waiting for the membership change",
+                    "The change continues in the background. To check it, run: omnirelay quorum members list",
+                    e);
         }
     }
 }

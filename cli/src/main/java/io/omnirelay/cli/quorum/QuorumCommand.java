@@ -101,7 +101,10 @@ public final class QuorumCommand {
             return resolver;
         }
         if (resolver.source() == Source.OPTION) {
-            throw QuorumErrors.contextIsRemote(resolver);
+            throw RegistryException.precondition(
+                    "this command manages local nodes, but the quorum of " + resolver.clientYaml() + " has no nodes in "
+                            + resolver.directory(),
+                    "Start and stop the nodes on their hosts, or specify the directory of a local quorum with --data.");
         }
         ContextResolver lastUsed = ContextResolver.lastUsedOrDefault(streams);
         ContextResolver localContext = isRemote(lastUsed) ? ContextResolver.byDefault(streams) : lastUsed;
@@ -181,7 +184,10 @@ public final class QuorumCommand {
     /** Returns the directory of each region, by name. Rejects {@code --node}, which would be ambiguous. */
     Map<String, Layout> regionLayouts(LocalRegions regions) {
         if (global.node() != null) {
-            throw QuorumErrors.nodeNeedsRegion(global.node(), regions);
+            throw RegistryException.invalid(
+                    "--node " + global.node() + " is ambiguous, because every region has a node with that ID",
+                    "Specify the region too, for example: --data "
+                            + regions.directory().resolve(regions.current()));
         }
         return RegionFiles.existingLayouts(regions);
     }

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.quorum;
 
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.AuthorityRecord;
@@ -163,7 +164,9 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (rejoin && leaveReplication) {
-            throw QuorumErrors.rejoinWithLeaveReplication();
+            throw RegistryException.invalid(
+                    "--rejoin cannot be combined with --leave-replication",
+                    "Specify --rejoin, unless all other regions are lost.");
         }
         Installation.ofProcess().requireServer();
         ContextResolver resolver = quorum.resolveLocalContext();
@@ -206,7 +209,10 @@ final class RecoverCommand implements Callable<Integer> {
             case "verified" -> RenewalCheck.Accept.ACCEPT_VERIFIED;
             case "all" -> RenewalCheck.Accept.ACCEPT_ALL;
             case "none" -> RenewalCheck.Accept.ACCEPT_UNSPECIFIED;
-            default -> throw QuorumErrors.invalidLostRenewals(lostRenewals);
+            default ->
+                throw RegistryException.invalid(
+                        "--lost-renewals: '" + lostRenewals + "' is not a valid value",
+                        "Specify verified, none or all.");
         };
     }
 
@@ -236,7 +242,10 @@ final class RecoverCommand implements Callable<Integer> {
     private static ClientContext formerContext(Layout layout) throws IOException {
         for (String file : List.of("ca.pem", "ca.key", "raft-ca.pem", "raft-ca.key")) {
             if (!Files.exists(layout.tls(file))) {
-                throw QuorumErrors.caFileMissing(layout.tls(file));
+                throw RegistryException.precondition(
+                        "recovery needs the quorum's CA files, but " + layout.tls(file) + " does not exist",
+                        "Set --data to the directory that quorum init or quorum up created. If the CA files are lost,"
+                                + " create a new quorum and run: omnirelay mesh backup restore DIR");
             }
         }
         if (Files.exists(layout.clientYaml())) {
@@ -244,7 +253,10 @@ final class RecoverCommand implements Callable<Integer> {
         }
         String clusterId = QuorumAuthority.CLIENTS
                 .quorumId(RecoveredFiles.certificate(layout.tls("ca.pem")))
-                .orElseThrow(() -> QuorumErrors.clusterIdUnknown(layout));
+                .orElseThrow(() -> RegistryException.precondition(
+                        "cannot determine the quorum's cluster ID: " + layout.clientYaml()
+                                + " does not exist, and the CA certificate does not contain the ID",
+                        "Copy the quorum's client.yaml to " + layout.directory()));
         return new ClientContext(
                 "local",
                 clusterId,
@@ -269,7 +281,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private List<Endpoint> planMembers(List<Endpoint> previousEndpoints) {
         if (hosts != null && nodes != null) {
-            throw QuorumErrors.nodesWithHost();
+            throw RegistryException.invalid("--nodes cannot be combined with --host", "Specify one of them.");
         }
         int previousPort = previousEndpoints.isEmpty()
                 ? UpCommand.BASE_PORT_DEFAULT
@@ -359,7 +371,10 @@ final class RecoverCommand implements Callable<Integer> {
                 recoveryBuild.files().warnings(),
                 quorum.streams().out());
         if (strict && !notice.problems().isEmpty()) {
-            throw QuorumErrors.credentialsAtRisk(notice.problems());
+            throw RegistryException.precondition(
+                    "cannot recover with --strict, because some credentials might stop working. "
+                            + String.join(" ", notice.problems()),
+                    "Fix these problems, or omit --strict.");
         }
     }
 
@@ -446,7 +461,9 @@ final class RecoverCommand implements Callable<Integer> {
                             .out()
                             .println(process.stop(running, STOP_GRACE).describe(node, STOP_GRACE)));
             if (process.isDataLocked()) {
-                throw QuorumErrors.nodeStillRunning(node);
+                throw RegistryException.precondition(
+                        "cannot recover while " + node + " is still running",
+                        "This command could not stop it. Stop its service or container, and repeat the command.");
             }
         }
     }
@@ -459,10 +476,10 @@ final class RecoverCommand implements Callable<Integer> {
         if (!manuallyStartedNodes.isEmpty()) {
             quorum.streams()
                     .out()
-                    .println(
-                            "Start " + String.join(", ", manuallyStartedNodes) + ". On this machine, run: "
-                                    + quorum.upCommandText(layout)
-                                    + "\nFor another host, first copy access.yaml, tls/ca.pem, tls/raft-ca.pem and the node's whole directory, including data/, over the files there.");
+                    .println("Start " + String.join(", ", manuallyStartedNodes) + ". On this machine, run: "
+                            + quorum.upCommandText(layout)
+                            + "\nFor another host, first copy access.yaml, tls/ca.pem, tls/raft-ca.pem and the"
+                            + " node's whole directory, including data/, over the files there.");
             return 0;
         }
         quorum.dataDirectory = layout.directory();

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.quorum;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.LocalRegions;
 import io.omnirelay.cli.quorum.files.Layout;
@@ -56,7 +58,10 @@ record RegionFiles(UpCommand up) {
 
     private LocalRegions requireMatchesOptions(LocalRegions regions) {
         if (!matchesOptions(regions)) {
-            throw QuorumErrors.optionsDifferFromRegions(regions);
+            throw RegistryException.precondition(
+                    "the options do not match the existing regions: " + regions.directory() + " was created with "
+                            + regions.options(),
+                    "Specify the same options, or another directory with --data.");
         }
         return regions;
     }
@@ -66,7 +71,11 @@ record RegionFiles(UpCommand up) {
                 || names.size() > REGIONS_MAX
                 || Set.copyOf(names).size() < names.size()
                 || !names.stream().allMatch(name -> name.matches(LocalRegions.NAME))) {
-            throw QuorumErrors.invalidRegions(names, REGIONS_MAX);
+            throw RegistryException.invalid(
+                    "--regions: '" + String.join(",", names) + "' is not valid",
+                    "Specify 2 to " + REGIONS_MAX
+                            + " different names of lower-case letters, digits and dashes, such as eu,us,ap. A name has"
+                            + " at most 63 characters, and cannot begin or end with a dash.");
         }
         LocalRegions regions = new LocalRegions(
                 layout.directory(),
@@ -75,7 +84,9 @@ record RegionFiles(UpCommand up) {
                 Objects.requireNonNullElse(up.basePort, UpCommand.BASE_PORT_DEFAULT));
         UpCommand.validateSizeAndPort(regions.nodes(), regions.basePort());
         if (QuorumFiles.exist(layout)) {
-            throw QuorumErrors.directoryOfSingleQuorum(layout);
+            throw RegistryException.precondition(
+                    "cannot create regions in " + layout.directory() + ": it already contains a single quorum",
+                    "Specify an empty or new directory with --data.");
         }
         QuorumFiles.checkUsable(layout);
         names.forEach(name -> Ports.checkFree(nodeSpecs(regions, name)));
@@ -117,7 +128,10 @@ record RegionFiles(UpCommand up) {
         regions.names().forEach(name -> layouts.put(name, Layout.of(regions, name)));
         layouts.values().removeIf(layout -> !QuorumFiles.exist(layout));
         if (layouts.isEmpty()) {
-            throw QuorumErrors.noRegionQuorums(regions);
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "no quorum in " + regions.directory() + ": the files of all its regions are missing",
+                    "Move the directory aside, or specify another one with --data.");
         }
         return layouts;
     }

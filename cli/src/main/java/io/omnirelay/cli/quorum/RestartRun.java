@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Runs a rolling restart for {@code quorum restart} or {@code quorum upgrade}, and prints its progress. Members are
@@ -64,7 +65,14 @@ final class RestartRun {
                             onSuccess);
                 }
                 if (localNodeIds.isEmpty()) {
-                    throw QuorumErrors.membersAreRemote(endpoints);
+                    throw RegistryException.precondition(
+                            "cannot restart members that run on other hosts: "
+                                    + endpoints.stream()
+                                            .map(endpoint -> endpoint.node() + " on " + endpoint.host())
+                                            .collect(Collectors.joining(", ")),
+                            "Specify a restart command, such as --exec 'ssh \"$OMNIRELAY_HOST\" sudo systemctl restart"
+                                    + " meshkit-registry'. Or restart the members one at a time, the leader last, and"
+                                    + " wait after each until omnirelay quorum status shows that all are ready.");
                 }
                 Installation installation = Installation.ofProcess().requireServer();
                 try (QuorumLock lock = QuorumLock.acquire(layout)) {

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +45,11 @@ final class RollingFlags {
         try {
             return since == null ? now : Instant.parse(since);
         } catch (DateTimeParseException e) {
-            throw QuorumErrors.invalidSince(since, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "--since: '" + since + "' is not a valid time",
+                    "Specify a time such as 2026-12-18T20:15:30Z.",
+                    e);
         }
     }
 }

@@ -51,7 +51,12 @@ final class RunningMembers {
                 .filter(node -> (node.status() != null && !node.isCorrupted()) || failsAuthentication(node))
                 .count();
         if (runningCount > statuses.size() / 2 || statuses.stream().anyMatch(NodeStatus::ready)) {
-            throw QuorumErrors.majorityNotLost(runningCount, statuses.size());
+            throw RegistryException.precondition(
+                    "the quorum has not lost its majority: " + runningCount + " of " + statuses.size()
+                            + " nodes answer",
+                    "Recovery is not needed: a member that has lost its data is repaired automatically, and omnirelay"
+                            + " mesh backup restore undoes a bad change. To replace this quorum anyway, stop its nodes"
+                            + " first.");
         }
     }
 
@@ -63,7 +68,11 @@ final class RunningMembers {
         for (NodeStatus node : statuses) {
             ErrorDetail error = node.error();
             if (error != null && failsAuthentication(node)) {
-                throw QuorumErrors.directoryOutOfDate(node.node(), error);
+                throw RegistryException.precondition(
+                        "the keys in --data are out of date: " + node.node()
+                                + " is running, but authentication failed: " + Visible.escapeLine(error.getMessage()),
+                        "A CA was rotated, or the administrator's credential is no longer valid. Replace the --data"
+                                + " directory with a current copy of the quorum's directory, and save a new backup.");
             }
         }
     }

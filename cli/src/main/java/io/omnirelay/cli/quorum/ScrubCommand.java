@@ -90,7 +90,8 @@ final class ScrubCommand implements Callable<Integer> {
         Optional.ofNullable(quorum.global().node()).ifPresent(selectedMembers::add);
         for (String member : selectedMembers) {
             if (!members.contains(member)) {
-                throw QuorumErrors.notMember(member, members);
+                throw RegistryException.invalid(
+                        member + " is not a member of the quorum", QuorumErrors.specifyOneOf(members));
             }
         }
         return selectedMembers.isEmpty() ? new LinkedHashSet<>(members) : selectedMembers;

@@ -3,6 +3,7 @@ package io.omnirelay.cli.quorum;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.installation.AotCache;
 import io.omnirelay.cli.installation.Installation;
@@ -12,6 +13,7 @@ import io.omnirelay.cli.startup.CommandLineJar;
 import io.omnirelay.cli.startup.HelpPageWriter;
 import io.omnirelay.cli.startup.NativeLibraries;
 import io.omnirelay.cli.startup.Training;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessMode;
@@ -60,8 +62,11 @@ final class TrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Installation installation = Installation.ofProcess().requireServer();
-        AotCache serverCache =
-                installation.aotCache(Installation.SERVER).orElseThrow(() -> QuorumErrors.installationUnknown());
+        AotCache serverCache = installation
+                .aotCache(Installation.SERVER)
+                .orElseThrow(() -> RegistryException.precondition(
+                        "cannot create the startup caches, because the installation directory is unknown",
+                        "Run this command through the omnirelay launcher script."));
         AotCache cliCache = installation.aotCache(Installation.COMMAND_LINE).orElseThrow();
         BooleanSupplier canSkipTraining = () -> ifStale && serverCache.isCurrent() && cliCache.isCurrent();
         if (canSkipTraining.getAsBoolean()) {
@@ -74,7 +79,9 @@ final class TrainCommand implements Callable<Integer> {
         try (FileChannel lock = FileChannel.open(cacheDirectory.resolve(".lock"), CREATE, WRITE)) {
             lock.lock();
             if (!serverCache.sources().fingerprint().equals(jarFingerprint)) {
-                throw QuorumErrors.jarsChanged();
+                throw RegistryException.precondition(
+                        "the installed jars changed while this command waited for another run of quorum train",
+                        "Run the command again.");
             }
             if (!canSkipTraining.getAsBoolean()) {
                 train(installation, serverCache, cliCache, cacheDirectory);
@@ -120,7 +127,10 @@ final class TrainCommand implements Callable<Integer> {
             Files.createDirectories(directory);
             directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
         } catch (IOException e) {
-            throw QuorumErrors.cachesNotWritable(e);
+            throw RegistryException.precondition(
+                    "cannot write the startup caches: " + FileErrors.describe(e),
+                    "Run this command as the owner of the installation, or set OMNIRELAY_AOT_DIR to a writable"
+                            + " directory.");
         }
     }
 }

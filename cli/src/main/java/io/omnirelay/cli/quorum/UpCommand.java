@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.common.ContextResolver;
@@ -123,7 +124,11 @@ final class UpCommand implements Callable<Integer> {
         }
         List<Endpoint> endpoints = ClientContext.load(layout.clientYaml()).endpoints();
         if (!matchesOptions(endpoints)) {
-            throw QuorumErrors.optionsDifferFromQuorum(layout, endpoints);
+            throw RegistryException.precondition(
+                    "the options do not match the existing quorum in " + layout.directory() + ", which has "
+                            + endpoints.size() + " nodes and base port "
+                            + endpoints.getFirst().httpsPort(),
+                    "Omit --nodes and --base-port, or specify another directory with --data.");
         }
         List<LocalNode> localNodes = LocalNode.requireLocal(layout, endpoints);
         quorum.global().useContext(layout.clientYaml().toString());
@@ -176,7 +181,11 @@ final class UpCommand implements Callable<Integer> {
         validateSizeAndPort(count, firstPort);
         List<String> existingNodes = new NodeMarks(layout).nodes();
         if (!existingNodes.isEmpty()) {
-            throw QuorumErrors.directoryOfJoinedMember(layout, existingNodes.getFirst());
+            throw RegistryException.precondition(
+                    "cannot create a quorum in " + layout.directory() + ": it contains the files of "
+                            + existingNodes.getFirst() + ", a member that joined an existing quorum",
+                    "Start that member with its service manager, or run: omnirelay server run --config "
+                            + layout.config(existingNodes.getFirst()));
         }
         QuorumFiles.checkUsable(layout);
         List<NodeSpec> specs = NodeSpec.onLoopback(count, firstPort);
@@ -203,7 +212,8 @@ final class UpCommand implements Callable<Integer> {
 
     static void validateSizeAndPort(int count, int firstPort) {
         if (count != 1 && count != 3 && count != 5 && count != 7) {
-            throw QuorumErrors.invalidNodeCount(count);
+            throw RegistryException.invalid(
+                    "--nodes: " + count + " is not a valid quorum size", "Specify 1, 3, 5 or 7.");
         }
         if (firstPort < 1) {
             throw QuorumErrors.basePortOutOfRange(firstPort, SUGGESTED_BASE_PORT_MAX);

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.ops.members.LostMembers;
@@ -56,7 +57,12 @@ record UpReport(Layout layout, String upCommandLine, boolean isNew, Format forma
         LostMembers lostMembers = LostMembers.of(result.view());
         Optional<Finding> lostMajority = lostMembers.lostMajorityWarning();
         if (lostMajority.isPresent()) {
-            return print(QuorumErrors.majorityLost(lostMajority.get(), lostMembers));
+            return print(RegistryException.detail(
+                            ErrorCode.NO_QUORUM,
+                            lostMajority.get().observation(),
+                            lostMembers.hint().onOneLine())
+                    .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                    .build());
         }
         unresponsiveRemoteNodes(result)
                 .forEach(node -> messageStream()
@@ -139,7 +145,10 @@ record UpReport(Layout layout, String upCommandLine, boolean isNew, Format forma
                     ? Ports.IN_USE
                     : ErrorCode.INTERNAL.name();
         }
-        return QuorumErrors.startIncomplete(code, message, hint(outcome, failedNodes));
+        return RegistryException.detail(ErrorCode.INTERNAL, message, hint(outcome, failedNodes))
+                .setCode(code)
+                .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                .build();
     }
 
     /** Returns a hint that says which nodes still run, and which command to try next. */

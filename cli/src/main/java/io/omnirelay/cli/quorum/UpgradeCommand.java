@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.FinalizeUpgradeRequest;
 import io.meshkit.v1.FinalizeUpgradeResponse;
@@ -65,7 +66,10 @@ final class UpgradeCommand implements Callable<Integer> {
                             description = "Do not prompt for confirmation.")
                     boolean yes) {
         if (!yes && !dryRun) {
-            throw QuorumErrors.finalizeNotConfirmed();
+            throw RegistryException.invalid(
+                    "confirmation is required to finalize the upgrade",
+                    "After finalizing, no member can be rolled back to an older version. Add --yes to confirm, or check"
+                            + " first with --dry-run.");
         }
         try (Session session = quorum.session()) {
             FinalizeUpgradeResponse response = session.call(

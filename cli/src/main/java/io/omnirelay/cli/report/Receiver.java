@@ -1,7 +1,6 @@
 package io.omnirelay.cli.report;
 
 import com.google.protobuf.Message;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.NotifyTargets;
 import java.io.IOException;
@@ -41,10 +40,8 @@ public interface Receiver {
             }
             return receivers;
         } catch (IllegalArgumentException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    file + ": notify." + e.getMessage(),
-                    "For an example, see docs/operations/probes.md");
+            throw RegistryException.invalid(
+                    file + ": notify." + e.getMessage(), "For an example, see docs/operations/probes.md");
         }
     }
 }

@@ -67,7 +67,11 @@ public final class BackupFolder implements AutoCloseable {
         if (Files.isDirectory(path)) {
             BackupFolder folder = scanDirectory(path);
             if (folder.histories.isEmpty()) {
-                throw folder.isEmpty() ? BackupErrors.noBackups(path) : folder.readErrors.getFirst();
+                throw folder.isEmpty()
+                        ? RegistryException.invalid(
+                                "there are no backups in " + path,
+                                "Check the path. To create a backup there, run: omnirelay mesh backup save " + path)
+                        : folder.readErrors.getFirst();
             }
             return folder;
         }

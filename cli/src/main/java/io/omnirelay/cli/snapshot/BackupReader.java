@@ -1,6 +1,7 @@
 package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupEnd;
@@ -88,8 +89,7 @@ final class BackupReader {
                         // Revisions must be consecutive, except that the entry of an earlier restore may skip ahead.
                         boolean isRestoreJump = entry.getRevision() > revision && BackupFile.replacesRecords(entry);
                         if (entry.getRevision() != revision + 1 && !isRestoreJump) {
-                            throw BackupErrors.damaged(
-                                    name, "revision " + (revision + 1) + " is missing from its audit history");
+                            throw damaged(name, "revision " + (revision + 1) + " is missing from its audit history");
                         }
                         revision = entry.getRevision();
                         reader.entry(entry);
@@ -101,14 +101,14 @@ final class BackupReader {
                                     checksumBeforePart, end.getSha256().toByteArray())
                             || end.getRecords() != recordCount
                             || revision != header.getRevision()) {
-                        throw BackupErrors.damaged(name, "its content does not match its checksum");
+                        throw damaged(name, "its content does not match its checksum");
                     }
                     if (in.read() >= 0) {
-                        throw BackupErrors.damaged(name, "it has unexpected data after its end");
+                        throw damaged(name, "it has unexpected data after its end");
                     }
                     return end;
                 }
-                case HEADER, PART_NOT_SET -> throw BackupErrors.damaged(name, "it contains an unexpected part");
+                case HEADER, PART_NOT_SET -> throw damaged(name, "it contains an unexpected part");
             }
         }
     }
@@ -125,14 +125,14 @@ final class BackupReader {
                     new DigestInputStream(new GZIPInputStream(fileStream, 1 << 16), Sha256.newDigest())) {
                 BackupPart firstPart = BackupParts.next(in);
                 if (firstPart == null || !firstPart.hasHeader()) {
-                    throw BackupErrors.damaged(name, "it has no header");
+                    throw damaged(name, "it has no header");
                 }
                 return parser.read(new Preamble(format, firstPart.getHeader()), in);
             }
         } catch (EOFException e) {
-            throw BackupErrors.damaged(name, "the file is truncated");
+            throw damaged(name, "the file is truncated");
         } catch (ZipException | InvalidProtocolBufferException e) {
-            throw BackupErrors.damaged(name, "its content cannot be read");
+            throw damaged(name, "its content cannot be read");
         } catch (IOException e) {
             throw BackupErrors.unreadable(name, e);
         }
@@ -149,12 +149,23 @@ final class BackupReader {
     private int parseFormatVersion(String line) {
         Matcher matcher = MAGIC_LINE.matcher(line);
         if (!matcher.matches()) {
-            throw BackupErrors.notBackup(name);
+            throw RegistryException.invalid(
+                    name + " is not a backup",
+                    "Specify a file written by omnirelay mesh backup save. To load a file of records, use omnirelay"
+                            + " mesh import FILE.");
         }
         int format = Integer.parseInt(matcher.group(1));
         if (format < 1 || format > FORMAT) {
-            throw BackupErrors.unsupportedFormat(name, format, FORMAT);
+            throw RegistryException.invalid(
+                    name + " has format " + format + ", but this version of omnirelay reads only backup formats 1 to "
+                            + FORMAT,
+                    "Use the version of omnirelay that created it, or a later one.");
         }
         return format;
+    }
+
+    private static RegistryException damaged(String name, String reason) {
+        return RegistryException.of(
+                ErrorCode.CORRUPTION, name + " is damaged: " + reason, "Use another copy of it, or another backup.");
     }
 }

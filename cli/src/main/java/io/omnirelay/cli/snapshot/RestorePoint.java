@@ -2,6 +2,7 @@ package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.AuditEntry;
@@ -120,7 +121,12 @@ public final class RestorePoint {
         if (!reportedDigest.isEmpty()
                 && file.header().getCounters().getRevision() == revision
                 && !digest().matches(reportedDigest)) {
-            throw BackupErrors.contentHashMismatch(file, revision);
+            throw RegistryException.of(
+                    ErrorCode.CORRUPTION,
+                    "the records of " + file.name()
+                            + " do not match the content hash that the registry reported at revision " + revision,
+                    "Save a new backup with a credential that can read all records, using the same version of omnirelay"
+                            + " as the nodes.");
         }
     }
 

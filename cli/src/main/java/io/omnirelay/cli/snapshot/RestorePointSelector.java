@@ -2,11 +2,14 @@ package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.Names;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +39,11 @@ public final class RestorePointSelector {
                 .sorted(Comparator.comparing(history -> !history.clusterId().equals(clusterId)))
                 .toList();
         if (histories.isEmpty()) {
-            throw BackupErrors.unknownHistory(historyId, folder);
+            throw RegistryException.invalid(
+                    "--history: no backup has the history ID " + historyId,
+                    "Specify one of "
+                            + folder.histories().stream().map(SavedHistory::id).collect(Collectors.joining(", "))
+                            + ".");
         }
         folder.readErrors()
                 .forEach(problem -> notes.accept("warning: " + problem.detail().getMessage()));
@@ -55,7 +62,15 @@ public final class RestorePointSelector {
         SavedHistory history = histories.getFirst();
         Optional<BackupFile> newest = history.newestRestorable();
         if (newest.isEmpty()) {
-            throw BackupErrors.notRestorable(history, folder, histories.size());
+            throw RegistryException.of(
+                    history.newest().isIntact() ? ErrorCode.INVALID_REQUEST : ErrorCode.CORRUPTION,
+                    describeProblem(history.newest()),
+                    folder.isDirectory()
+                            ? "The backups hold " + folder.describeRestorable()
+                                    + (histories.size() > 1
+                                            ? ". Select another series of backups with --history."
+                                            : ".")
+                            : "Specify the directory that contains this file and the earlier backups.");
         }
         List<BackupFile> files = history.files();
         files.subList(files.indexOf(newest.get()) + 1, files.size())
@@ -77,11 +92,16 @@ public final class RestorePointSelector {
                 .flatMap(history -> history.restorePoint(revision).stream())
                 .toList();
         if (points.isEmpty()) {
-            throw BackupErrors.revisionNotSaved(revision, folder);
+            throw RegistryException.invalid(
+                    "the backups do not hold revision " + revision,
+                    "They hold " + folder.describeRestorable() + ". To list them, use: omnirelay mesh backup list DIR");
         }
         RestorePoint firstPoint = points.getFirst();
         if (points.stream().skip(1).anyMatch(other -> !other.digest().matches(firstPoint.digest()))) {
-            throw BackupErrors.ambiguousRevision(revision, points);
+            throw RegistryException.invalid(
+                    "revision " + revision + " is ambiguous: it has different records in the backup histories "
+                            + points.stream().map(point -> point.history().id()).collect(Collectors.joining(", ")),
+                    "Choose one with --history. To see when each was saved, use: omnirelay mesh backup list DIR");
         }
         return firstPoint;
     }
@@ -102,7 +122,15 @@ public final class RestorePointSelector {
                 .toList();
         if (laterBackups.stream()
                 .noneMatch(backup -> backup.history().clusterId().equals(preferredClusterId))) {
-            throw BackupErrors.noBackupSince(time, histories.getFirst().newest());
+            throw RegistryException.precondition(
+                    "nothing was restored, because the newest backup is from "
+                            + Names.format(
+                                    histories.getFirst().newest().header().getTime())
+                            + ", and lacks the changes from then until "
+                            + Names.format(time),
+                    "Add them with `omnirelay mesh backup save DIR`, and repeat the command. To go back further"
+                            + " instead, specify --revision "
+                            + histories.getFirst().newest().revision() + ".");
         }
         for (Candidate candidate : laterBackups) {
             Optional<RestorePoint> point = candidate.pointAt(time);
@@ -110,7 +138,10 @@ public final class RestorePointSelector {
                 return point.get();
             }
         }
-        throw BackupErrors.timeNotCovered(time, folder);
+        throw RegistryException.invalid(
+                "no backup covers " + Names.format(time) + ": the backups begin after that time, or have a gap there",
+                "They hold " + folder.describeRestorable()
+                        + ". To see their times, use: omnirelay mesh backup list DIR");
     }
 
     private record Candidate(SavedHistory history, BackupFile file) {

@@ -10,6 +10,8 @@ import io.meshkit.client.TransportMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +26,18 @@ final class ClientFactory {
     static MeshKitClient create(MeshKitProperties properties, Stream<MeshKitClientCustomizer> customizers) {
         ClientContext context = merge(properties, load(properties.context()));
         if (context.endpoints().isEmpty()) {
-            throw SettingErrors.missingAddress();
+            throw new MeshKitSettingException(
+                    "The address of the registry is not configured.",
+                    "Set meshkit.context to the client.yaml of a quorum (omnirelay quorum up writes one)."
+                            + " Alternatively, set meshkit.endpoints[0].node, meshkit.endpoints[0].host, meshkit.ca,"
+                            + " and either meshkit.token-file or meshkit.certificate and meshkit.key.",
+                    null);
         }
         if ((context.certificate() == null) != (context.key() == null)) {
-            throw SettingErrors.incompleteKeyPair();
+            throw new MeshKitSettingException(
+                    "Only one of the client certificate and its private key is configured.",
+                    "Set both meshkit.certificate and meshkit.key.",
+                    null);
         }
         try {
             MeshKitClientBuilder builder = context.toBuilder();
@@ -41,9 +51,15 @@ final class ClientFactory {
             customizers.forEach(customizer -> customizer.customize(builder));
             return builder.build();
         } catch (RegistryException e) {
-            throw SettingErrors.clientCreationFailed(context, e);
+            throw new MeshKitSettingException(
+                    "The registry client cannot be created: " + e.detail().getMessage() + describeTlsFiles(context),
+                    e.detail().getHint() + " These settings are in the meshkit.* properties.",
+                    e);
         } catch (IllegalArgumentException e) {
-            throw SettingErrors.invalidClientSetting(e);
+            throw new MeshKitSettingException(
+                    "The registry client cannot be created: " + e.getMessage(),
+                    "Correct the corresponding meshkit.* property.",
+                    e);
         }
     }
 
@@ -54,7 +70,8 @@ final class ClientFactory {
         try {
             return ClientContext.load(file);
         } catch (RegistryException e) {
-            throw SettingErrors.invalidContext(e);
+            throw new MeshKitSettingException(
+                    "meshkit.context: " + e.detail().getMessage(), e.detail().getHint(), e);
         }
     }
 
@@ -83,9 +100,21 @@ final class ClientFactory {
                 endpoints.add(
                         new Endpoint(endpoint.node(), endpoint.host(), endpoint.httpsPort(), endpoint.grpcPort()));
             } catch (IllegalArgumentException e) {
-                throw SettingErrors.invalidEndpoint(endpoints.size(), e);
+                throw new MeshKitSettingException(
+                        "meshkit.endpoints[" + endpoints.size() + "]: " + e.getMessage(),
+                        "Set the endpoint's node (the node id), host, https-port and grpc-port.",
+                        e);
             }
         }
         return endpoints;
+    }
+
+    /** Lists the TLS files for an error message, because the underlying error may not name the file. */
+    private static String describeTlsFiles(ClientContext context) {
+        String files = Stream.of(context.ca(), context.certificate(), context.key())
+                .filter(Objects::nonNull)
+                .map(Path::toString)
+                .collect(Collectors.joining(", "));
+        return files.isEmpty() ? "" : ". The TLS files are " + files;
     }
 }

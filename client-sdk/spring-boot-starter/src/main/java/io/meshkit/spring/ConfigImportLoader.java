@@ -44,7 +44,11 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
             try {
                 documentParts.addAll(imported.sections());
             } catch (Rejection e) {
-                throw SettingErrors.unreadableDocument(e);
+                throw new MeshKitSettingException(
+                        String.valueOf(e.getMessage()),
+                        "Store the document as valid YAML, JSON or properties, or restore an earlier version with"
+                                + " omnirelay mesh config rollback NAME.",
+                        e);
             }
             sources.addAll(documentParts);
             if (resource.isForProfile(imported.document().getName())) {
@@ -121,7 +125,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                         + " --config option of omnirelay mesh access grant.");
                 return Optional.empty();
             }
-            throw SettingErrors.importFailed(resource, name, e);
+            throw importFailed(resource, name, e);
         }
     }
 
@@ -147,11 +151,46 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
             }
         }
         if (!resource.optional) {
-            throw SettingErrors.registryUnreachable(resource, problem, cause);
+            throw registryUnreachable(resource, problem, cause);
         }
         log.warn(problem + "; starting without it, because the import is optional");
         return resource.documents.stream()
                 .map(name -> ImportedDocument.offline(ImportedDocument.absent(name), false))
                 .toList();
+    }
+
+    private static MeshKitSettingException importFailed(ConfigImport resource, String name, RegistryException cause) {
+        String baseName = resource.documents.get(0);
+        String action = switch (cause.code()) {
+            case NOT_FOUND ->
+                "Create it with omnirelay mesh config put NAME -f FILE, or import optional:" + resource + ".";
+            case FORBIDDEN ->
+                "Grant read access to the document and its profile-specific documents: run omnirelay mesh access grant"
+                        + " NAME --as reader --context-out DIR --config '"
+                        + baseName + "," + baseName + "-*'.";
+            default -> cause.detail().getHint();
+        };
+        return new MeshKitSettingException(
+                "Config document " + name + " cannot be imported: "
+                        + cause.detail().getMessage(),
+                action,
+                cause);
+    }
+
+    private static MeshKitSettingException registryUnreachable(
+            ConfigImport resource, String problem, RegistryException cause) {
+        Path directory = resource.settings.cacheDirectory();
+        return new MeshKitSettingException(
+                problem
+                        + (directory == null
+                                ? ""
+                                : ". The cache in " + directory + " does not hold all documents of this import"),
+                "Check the quorum with omnirelay quorum status. To start during later outages, "
+                        + (directory == null
+                                ? "set meshkit.config.cache-directory"
+                                : "keep that directory after a successful start has filled it")
+                        + ", or import optional:"
+                        + resource + ".",
+                cause);
     }
 }

@@ -51,7 +51,12 @@ final class ConfigImportResolver implements ConfigDataLocationResolver<ConfigImp
                 ? binder.bind("spring.application.name", String.class).orElse("")
                 : requestedName;
         if (!PeerDescription.ID.matcher(name).matches()) {
-            throw SettingErrors.invalidImport(location);
+            throw new MeshKitSettingException(
+                    "spring.config.import: " + location + " does not specify a valid config document name.",
+                    "Use meshkit:NAME, where NAME is " + PeerDescription.ID_SYNTAX
+                            + ". Separate several imports with commas. Without a name, spring.application.name is"
+                            + " used.",
+                    null);
         }
         List<String> documents = new ArrayList<>(List.of(name));
         profiles.getAccepted().stream()

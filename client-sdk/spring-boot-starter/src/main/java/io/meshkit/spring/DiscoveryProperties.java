@@ -1,5 +1,6 @@
 package io.meshkit.spring;
 
+import io.meshkit.api.internal.Quantities;
 import java.time.Duration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -29,7 +30,11 @@ record DiscoveryProperties(
             @DefaultValue("5m") Duration leftTimeout) {
         Migration {
             if (refreshInterval.compareTo(Duration.ofMillis(100)) < 0) {
-                throw SettingErrors.refreshIntervalTooShort(refreshInterval);
+                throw new MeshKitSettingException(
+                        "meshkit.discovery.migration.refresh-interval is " + Quantities.format(refreshInterval)
+                                + ", which is too short.",
+                        "Use 100ms or more. A number without a unit means milliseconds.",
+                        null);
             }
         }
     }

@@ -16,6 +16,9 @@ import org.springframework.context.annotation.Conditional;
 @ConditionalOnMissingClass("org.springframework.cloud.client.discovery.DiscoveryClient")
 class MissingSpringCloudAutoConfiguration {
     MissingSpringCloudAutoConfiguration() {
-        throw SettingErrors.missingSpringCloud();
+        throw new MeshKitSettingException(
+                "meshkit.discovery.enabled is true, but Spring Cloud is not on the class path.",
+                "Add the dependency org.springframework.cloud:spring-cloud-starter-loadbalancer.",
+                null);
     }
 }

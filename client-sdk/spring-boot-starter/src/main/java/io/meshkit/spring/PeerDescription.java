@@ -1,5 +1,6 @@
 package io.meshkit.spring;
 
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.api.internal.RequestLimits;
 import io.meshkit.spring.internal.discovery.PreferredAddress;
 import io.meshkit.v1.Peer;
@@ -27,6 +28,9 @@ import org.springframework.util.StringUtils;
  * properties, and derives missing values from the application's name, the host and the web server's port.
  */
 final class PeerDescription {
+    static final String ID_SYNTAX =
+            "1 to 128 letters, digits, dots, underscores or hyphens, starting with a letter or digit";
+
     /** The syntax of peer ids and config document names. */
     static final Pattern ID = RequestLimits.ID;
 
@@ -51,14 +55,24 @@ final class PeerDescription {
                 ? settings.role()
                 : environment.getProperty("spring.application.name", "");
         if (role.isBlank()) {
-            throw SettingErrors.missingRole();
+            throw new MeshKitSettingException(
+                    "Registration is enabled, but the application has no role (service name) to register under.",
+                    "Set meshkit.registration.role or spring.application.name, or set meshkit.registration.enabled to"
+                            + " false.",
+                    null);
         }
         String id = settings.id();
         if (id != null && !ID.matcher(id).matches()) {
-            throw SettingErrors.invalidPeerId(id);
+            throw new MeshKitSettingException(
+                    "meshkit.registration.id is " + id + ", which is not a valid peer id.",
+                    "Use " + ID_SYNTAX + ".",
+                    null);
         }
         if (settings.ttl().compareTo(TTL_MIN) < 0 || settings.ttl().compareTo(TTL_MAX) > 0) {
-            throw SettingErrors.ttlOutOfRange(settings.ttl());
+            throw new MeshKitSettingException(
+                    "meshkit.registration.ttl is " + Quantities.format(settings.ttl()) + ", which is out of range.",
+                    "Use a TTL from 1s to 1d. A number without a unit means milliseconds.",
+                    null);
         }
     }
 
@@ -96,7 +110,11 @@ final class PeerDescription {
         }
         if (port == null) {
             if (configured != null && !configured.isBlank()) {
-                throw SettingErrors.addressWithoutPort(configured);
+                throw new MeshKitSettingException(
+                        "meshkit.registration.address is " + configured
+                                + ", which has no port, and no web server is running to supply one.",
+                        "Set it to host:port.",
+                        null);
             }
             return Optional.empty();
         }
@@ -134,7 +152,10 @@ final class PeerDescription {
                     .orElse(InetAddress.getLoopbackAddress())
                     .getHostAddress();
         } catch (PatternSyntaxException e) {
-            throw SettingErrors.invalidInterfacePattern(e);
+            throw new MeshKitSettingException(
+                    "spring.cloud.inetutils has the invalid regular expression " + e.getPattern(),
+                    "Correct the expression. For example, docker.* matches all names that begin with docker.",
+                    e);
         } catch (SocketException | UnknownHostException e) {
             return InetAddress.getLoopbackAddress().getHostAddress();
         }

@@ -1,5 +1,6 @@
 package io.meshkit.raft.identity;
 
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.ReplicaConfig;
@@ -57,13 +58,19 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(ReplicaConfig config) throws StartupException, IOException {
         Path directory = config.directory();
         if (!Files.isDirectory(directory)) {
-            throw DirectoryErrors.missing(directory);
+            throw new StartupException(
+                    "the data directory " + directory + " does not exist",
+                    "Correct node.data-dir, or mount its volume. For a new node, create the directory.");
         }
         long freeBytes = (Files.exists(config.raftDirectory()) ? config.raftDirectory() : directory)
                 .toFile()
                 .getUsableSpace();
         if (freeBytes < config.limits().freeSpaceBytesMin()) {
-            throw DirectoryErrors.tooLittleSpace(config, freeBytes);
+            throw new StartupException(
+                    "the disk of " + config.directory() + " has " + Quantities.formatBytes(freeBytes)
+                            + " free, but raft.free-space-bytes-min requires "
+                            + Quantities.formatBytes(config.limits().freeSpaceBytesMin()),
+                    "Free disk space, and start the node again.");
         }
         FileChannel channel = lock(directory);
         try {
@@ -153,11 +160,16 @@ public final class DataDirectory implements AutoCloseable {
         Path directory = config.directory();
         Optional<Identity> storedIdentity = Identity.read(directory);
         if (storedIdentity.isEmpty() && !isEmpty(config)) {
-            throw DirectoryErrors.identityMissing(directory);
+            throw new StartupException(
+                    directory + " contains Raft data but no file '" + Identity.FILE + "'",
+                    StartupException.LOST_DATA_HINT);
         }
         Optional<String> lossReason = detectLoss(config);
         if (lossReason.isPresent()) {
-            throw DirectoryErrors.dataLost(config.self(), lossReason.get());
+            throw new StartupException(
+                    lossReason.get() + ", but " + config.self()
+                            + " has run before, so it has lost data that the quorum relies on",
+                    StartupException.LOST_DATA_HINT);
         }
         if (storedIdentity.isEmpty() || storedIdentity.get().phase() == Identity.Phase.FORMATTING) {
             // Nothing is lost: this is the first start, or that start was interrupted before the member could vote.
@@ -253,10 +265,15 @@ public final class DataDirectory implements AutoCloseable {
             // The path of the log identifies the cluster too.
             return Optional.empty();
         }
-        Identity identity =
-                Identity.read(directory).orElseThrow(() -> DirectoryErrors.sourceWithoutIdentity(directory));
+        Identity identity = Identity.read(directory)
+                .orElseThrow(() -> new StartupException(
+                        directory + " is not a member's data directory: it has no file '" + Identity.FILE + "'",
+                        "Specify a member's data directory with --from."));
         if (!identity.clusterId().equals(clusterId)) {
-            throw DirectoryErrors.sourceOfAnotherCluster(directory, identity, clusterId);
+            throw new StartupException(
+                    directory + " belongs to quorum " + identity.clusterId() + ", but --data belongs to quorum "
+                            + clusterId,
+                    "--from and --data must refer to the same quorum. Correct one of them.");
         }
         return identity.phase() == Identity.Phase.READY
                 ? Optional.empty()
@@ -344,7 +361,9 @@ public final class DataDirectory implements AutoCloseable {
         }
         if (lock == null) {
             channel.close();
-            throw DirectoryErrors.inUse(directory);
+            throw new StartupException(
+                    "the data directory " + directory + " is in use by another process",
+                    "Stop that process, or set node.data-dir to another directory.");
         }
         return channel;
     }

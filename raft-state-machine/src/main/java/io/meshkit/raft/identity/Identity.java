@@ -75,7 +75,10 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
         }
         if (!format.equals(Integer.toString(ORIGINAL_FORMAT))
                 && !format.equals(Integer.toString(FEATURE_LEVEL_FORMAT))) {
-            throw DirectoryErrors.unsupportedFormat(file, format);
+            throw new StartupException(
+                    file + " has format " + format + ", but this version supports only formats " + ORIGINAL_FORMAT
+                            + " and " + FEATURE_LEVEL_FORMAT,
+                    "Use the version that wrote the file, or a newer one.");
         }
         try {
             return Optional.of(new Identity(
@@ -91,10 +94,12 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
     /** Throws unless the cluster id and the node id match the configuration. */
     void requireMatches(ReplicaConfig config) throws StartupException {
         if (!clusterId.equals(config.clusterId())) {
-            throw DirectoryErrors.wrongCluster(config, clusterId.toString());
+            throw wrongCluster(config, clusterId.toString());
         }
         if (!node.equals(config.self())) {
-            throw DirectoryErrors.wrongNode(config, node);
+            throw new StartupException(
+                    config.directory() + " belongs to node " + node + ", not to " + config.self(),
+                    "Check the settings node.data-dir and node.id.");
         }
     }
 
@@ -114,7 +119,7 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
                             .filter(i -> configuredClusterId.charAt(i) != storedClusterId.charAt(i))
                             .count()
                     > configuredClusterId.length() / 4) {
-                throw DirectoryErrors.wrongCluster(config, storedClusterId);
+                throw wrongCluster(config, storedClusterId);
             }
         }
     }
@@ -125,5 +130,11 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
                 directory.resolve(FILE),
                 "format=" + format + "\ncluster=" + clusterId + "\nnode=" + node + "\nphase="
                         + phase.name().toLowerCase(Locale.ROOT) + "\n");
+    }
+
+    private static StartupException wrongCluster(ReplicaConfig config, String ownerId) {
+        return new StartupException(
+                config.directory() + " belongs to cluster " + ownerId + ", not to " + config.clusterId(),
+                "Set node.data-dir to this quorum's data directory, or correct cluster.id (the quorum's id).");
     }
 }

@@ -38,6 +38,10 @@ public final class RecoveredDirectory {
             "identity|starts|known-starts|spare|high-water-mark|raft|db|applying|corrupted|skip-entry-\\d+|"
                     + MARKER.pattern());
 
+    private static final String MIXED_FILES_HINT =
+            "Move the directory away. If the recovered quorum is serving, start this node with an empty one, and it"
+                    + " copies the data from the other members. Otherwise unpack this node's recovered files again.";
+
     private RecoveredDirectory() {}
 
     /**
@@ -80,11 +84,16 @@ public final class RecoveredDirectory {
                         Files.delete(directory.resolve(MARKER_PREFIX + index));
                     }
                 } else if (hasPreRecoveryStartHistory(directory)) {
-                    throw DirectoryErrors.overwrittenByOldFiles(directory);
+                    throw new StartupException(
+                            mixedFiles(directory) + ": the old files were copied over the recovered ones",
+                            MIXED_FILES_HINT);
                 }
             }
         } catch (IOException e) {
-            throw DirectoryErrors.recoveredFilesUnusable(directory, e);
+            throw new StartupException(
+                    "the recovered files in " + directory + " cannot be used: " + e,
+                    "Check the disk and the directory's owner.",
+                    e);
         }
     }
 
@@ -93,7 +102,8 @@ public final class RecoveredDirectory {
         if (RecoveryManifest.existsIn(directory)
                 ? !leftovers(directory, verifiedManifest(directory)).isEmpty()
                 : hasPreRecoveryStartHistory(directory)) {
-            throw DirectoryErrors.sourceWithMixedFiles(directory);
+            throw new StartupException(
+                    mixedFiles(directory), "Recover from another member's directory or from a backup.");
         }
     }
 
@@ -105,7 +115,12 @@ public final class RecoveredDirectory {
         if (hasLog && recoveryMarkerIndexes(directory).stream().anyMatch(index -> index >= manifest.index())) {
             // The directory has a Raft log, and this recovery or a later one has already been started in it. If a
             // majority went back to the recovered files, the quorum would lose writes and repeat fencing tokens.
-            throw DirectoryErrors.unpackedOverNewerData(directory);
+            throw new StartupException(
+                    "the files of a recovery were unpacked over newer data in " + directory
+                            + ": this node has already run since that recovery",
+                    "Move the directory away and start this node with an empty one, so that it copies the data from the"
+                            + " other members. If this happened on a majority of the members, run omnirelay quorum"
+                            + " recover --from DIR again instead.");
         }
         Path leftoversDirectory = directory.resolve("before-recovery-" + manifest.index());
         for (int attempt = 2; Files.exists(leftoversDirectory); attempt++) {
@@ -140,7 +155,11 @@ public final class RecoveredDirectory {
             manifest.verify(directory);
             return manifest;
         } catch (CorruptionException e) {
-            throw DirectoryErrors.recoveredFilesDamaged(e);
+            throw new StartupException(
+                    e.getMessage()
+                            + "; the recovered files were damaged, or files from before the recovery were copied over"
+                            + " them",
+                    MIXED_FILES_HINT);
         }
     }
 
@@ -191,5 +210,9 @@ public final class RecoveredDirectory {
         for (Path child : DurableFiles.list(entry)) {
             addFiles(child, files);
         }
+    }
+
+    private static String mixedFiles(Path directory) {
+        return "the data directory " + directory + " mixes files from before and after a recovery";
     }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.raft.identity;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.ApplyProgress;
@@ -109,7 +111,11 @@ public final class StaleDirectoryCheck {
             }
             return objection;
         } catch (IOException e) {
-            throw DirectoryErrors.startNotRecorded(member, e);
+            throw RegistryException.of(
+                    ErrorCode.INTERNAL,
+                    "failed to record on disk that member " + member + " has started: " + e,
+                    "Check the disk of the node that returned this error.",
+                    e);
         }
     }
 

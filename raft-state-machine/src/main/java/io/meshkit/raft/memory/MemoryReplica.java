@@ -1,6 +1,5 @@
 package io.meshkit.raft.memory;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.LogPosition;
@@ -254,8 +253,7 @@ public final class MemoryReplica implements Replica {
     }
 
     private static <T> CompletableFuture<T> singleMemberFailure() {
-        return CompletableFuture.failedFuture(RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED,
+        return CompletableFuture.failedFuture(RegistryException.precondition(
                 "an in-memory registry has only one member, and does not support this operation",
                 "To start a quorum, run: omnirelay quorum up"));
     }

@@ -146,7 +146,7 @@ public final class OfflineReplica implements AutoCloseable {
             // Name the survivor's files in the message, not their temporary copies.
             String message =
                     String.valueOf(damage.get().getMessage()).replace(store.toString(), storeSource.toString());
-            throw RatisErrors.sourceDamaged(message, e);
+            throw new StartupException(message, StartupException.LOST_DATA_HINT, e);
         }
     }
 
@@ -155,7 +155,8 @@ public final class OfflineReplica implements AutoCloseable {
             throws StartupException, IOException {
         Optional<String> versionError = state.checkStoreVersion(store);
         if (versionError.isPresent()) {
-            throw RatisErrors.sourceOfNewerVersion(versionError.get());
+            throw new StartupException(
+                    versionError.get(), "Run the recovery with the version that wrote the data, or a newer one.");
         }
         boolean isIntact = true;
         try {

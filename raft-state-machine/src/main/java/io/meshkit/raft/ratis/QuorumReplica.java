@@ -246,7 +246,7 @@ public final class QuorumReplica implements RatisReplica {
             return new QuorumReplica(config, dependencies, core, probe);
         } catch (IOException | RuntimeException e) {
             core.close();
-            throw RatisErrors.startFailed(config, e);
+            throw ReplicaCore.startFailed(config, e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
@@ -7,6 +8,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaErrors;
 import io.meshkit.raft.health.DiskMonitor;
 import io.meshkit.raft.health.RaftView;
+import io.meshkit.v1.ErrorDetail;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -107,7 +109,8 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
                             && System.nanoTime() - startNanos < SNAPSHOT_TIMEOUT.toNanos() / 2;
                     return isEarlierTimer
                             ? createSnapshot()
-                            : CompletableFuture.failedFuture(RatisErrors.snapshotFailed(cause.get()));
+                            : CompletableFuture.failedFuture(ReplicaErrors.internal(
+                                    "failed to take a snapshot", cause.get(), ErrorDetail.Applied.APPLIED_NO));
                 });
     }
 
@@ -118,7 +121,10 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
         }
         @Nullable RaftPeer peer = division.getRaftConf().getPeer(RatisSettings.peerId(target));
         if (peer == null) {
-            return CompletableFuture.failedFuture(RatisErrors.notAVoter(target));
+            return CompletableFuture.failedFuture(RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    target + " is not a voting member",
+                    "Specify a voter. To list the members, run: omnirelay quorum members list"));
         }
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 clientId, self(), groupId(), callIds.incrementAndGet(), peer.getId(), deadlineMs);
@@ -130,7 +136,11 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
             if (cause instanceof NotLeaderException || cause instanceof LeaderNotReadyException) {
                 throw new CompletionException(leadership.notLeaderError());
             }
-            throw new CompletionException(RatisErrors.transferFailed(target, cause));
+            throw new CompletionException(RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "leadership could not be transferred to " + target + ": " + cause.getMessage(),
+                    "To check that the member is reachable and up to date, run: omnirelay quorum status",
+                    cause));
         });
     }
 
@@ -161,16 +171,29 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
             return ReplicaErrors.leadershipLost(leadership.otherLeader(), cause);
         }
         if (cause instanceof ReconfigurationInProgressException) {
-            return RatisErrors.membershipChangeInProgress(cause);
+            return RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "another membership change is in progress",
+                    "Retry when it has finished.",
+                    cause);
         }
         if (cause instanceof ReconfigurationTimeoutException) {
             List<String> addedIds = newMembers.stream()
                     .filter(member -> !current.contains(member.id()))
                     .map(member -> member.id().value())
                     .toList();
-            return RatisErrors.newMemberTimedOut(addedIds, cause);
+            return RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the new member" + (addedIds.isEmpty() ? "" : " " + String.join(" or ", addedIds))
+                            + " did not respond, or did not catch up with the leader in time",
+                    "Check that it is running and that the leader can reach its Raft port, then retry.",
+                    cause);
         }
-        return RatisErrors.membershipChangeRejected(cause);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "Raft rejected the membership change: " + cause.getMessage(),
+                "Check with 'omnirelay quorum status' that the members are reachable, then retry.",
+                cause);
     }
 
     private static List<RaftPeer> peers(List<Member> members, Member.Role role) {

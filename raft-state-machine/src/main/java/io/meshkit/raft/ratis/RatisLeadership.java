@@ -94,7 +94,7 @@ final class RatisLeadership implements Leadership.Source {
         }
         if (!info.isLeaderReady()) {
             // Until its first commit in this term, a leader's commit index may miss earlier leaders' commits.
-            throw ReplicaErrors.leaderNotReady(leader());
+            throw ReplicaErrors.noLeader("this node was just elected leader and is not ready yet", leader());
         }
         long committedIndex = division.getRaftLog().getLastCommittedIndex();
         List<Set<NodeId>> voters = voters();

@@ -79,7 +79,7 @@ record ReplicaCore(
             throw e;
         } catch (IOException | RuntimeException e) {
             closeAll(openResources);
-            throw RatisErrors.startFailed(config, ReplicaErrors.unwrap(e));
+            throw startFailed(config, ReplicaErrors.unwrap(e));
         }
     }
 
@@ -110,7 +110,7 @@ record ReplicaCore(
         openResources.push(liveStore);
         Optional<String> versionError = dependencies.state().checkStoreVersion(store);
         if (versionError.isPresent()) {
-            throw RatisErrors.storeOfNewerVersion(versionError.get());
+            throw new StartupException(versionError.get(), "The data directory is unchanged. Upgrade this node.");
         }
         dataDirectory.recordFeatureLevel(dependencies.state().featureLevel(store));
         LogPosition applied = AppliedRow.read(store);
@@ -211,7 +211,12 @@ record ReplicaCore(
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(config.bindHost(), self.port()));
         } catch (IOException | IllegalArgumentException e) {
-            throw RatisErrors.portUnavailable(config, e);
+            throw new StartupException(
+                    "the Raft port " + config.selfMember().port() + " on " + config.bindHost() + " cannot be bound: "
+                            + e.getMessage(),
+                    "Stop the process that uses the port, and check that listen.host is an address of this machine. The"
+                            + " port is set by listen.raft-port, and must match the entry in members.",
+                    e);
         }
     }
 
@@ -227,7 +232,10 @@ record ReplicaCore(
         RaftTls tls = config.tls().get();
         for (Path file : List.of(tls.certificateChain(), tls.privateKey(), tls.certificateAuthority())) {
             if (!Files.isReadable(file)) {
-                throw RatisErrors.tlsFileUnreadable(file);
+                throw new StartupException(
+                        "the Raft TLS file " + file + " cannot be read",
+                        "Check the file's permissions, and the paths in tls.raft.certificate, tls.raft.key and"
+                                + " tls.raft.ca.");
             }
         }
     }
@@ -240,5 +248,13 @@ record ReplicaCore(
                 LOG.warn("Failed to close a Raft resource; continuing to shut down. No action is needed", e);
             }
         }
+    }
+
+    static StartupException startFailed(ReplicaConfig config, Throwable cause) {
+        return new StartupException(
+                "failed to start Raft with the data directory " + config.directory() + ": " + cause.getMessage(),
+                "Check that this user can write to the directory, that its disk has space, and that the Raft port "
+                        + config.selfMember().port() + " is free. The node's log has the full error.",
+                cause);
     }
 }

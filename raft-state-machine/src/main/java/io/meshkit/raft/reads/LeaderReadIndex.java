@@ -1,6 +1,7 @@
 package io.meshkit.raft.reads;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.raft.Deadlines;
 import io.meshkit.raft.MemberTerms;
 import io.meshkit.raft.NodeId;
@@ -128,12 +129,16 @@ public final class LeaderReadIndex {
             rounds = List.copyOf(runningRounds);
         }
         if (!expiredReads.isEmpty()) {
-            fail(expiredReads, ReplicaErrors.deadlineDuringRead());
+            fail(
+                    expiredReads,
+                    ReplicaErrors.deadlineNotApplied(
+                            "the read timed out while waiting for a majority to confirm the leader"));
         }
         for (Round round : rounds) {
             long elapsedNanos = nowNanos - round.batch.startNanos();
             if (elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(roundTimeoutMs)) {
-                round.end(ReplicaErrors.majorityTimedOut(roundTimeoutMs));
+                round.end(ReplicaErrors.noQuorum("a majority of the members did not respond to the leader within "
+                        + Quantities.formatMs(roundTimeoutMs)));
             } else if (elapsedNanos >= HEDGE_DELAY_NANOS) {
                 round.hedge();
             }
@@ -327,7 +332,9 @@ public final class LeaderReadIndex {
                         end(source.notLeaderError());
                     }
                 }
-                case NEWER_TERM -> end(ReplicaErrors.newerTermSeen());
+                case NEWER_TERM ->
+                    end(ReplicaErrors.noLeader(
+                            "cannot serve the read: a newer leader may have been elected", Optional.empty()));
                 case UNREACHABLE -> end(ReplicaErrors.majorityUnreachable());
             }
         }

@@ -3,7 +3,9 @@ package io.meshkit.raft.writes;
 import static io.meshkit.v1.ErrorDetail.Applied.APPLIED_NO;
 import static io.meshkit.v1.ErrorDetail.Applied.APPLIED_UNKNOWN;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.Deadlines;
 import io.meshkit.raft.RaftLimits;
@@ -11,6 +13,7 @@ import io.meshkit.raft.ReplicaErrors;
 import io.meshkit.raft.pacing.Pacer;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * never reached the log. Thread-safe.
  */
 public final class Proposer {
+    private static final long OVERLOAD_RETRY_DELAY_MS = 50;
+
     private final EntryLog log;
     private final RaftLimits limits;
     private final LongSupplier wallClockMs;
@@ -79,13 +84,14 @@ public final class Proposer {
                 ? limits.logEntryBytesMax() - RaftLimits.ENVELOPE_BYTES
                 : limits.commandBytesMax();
         if (sizeBytes > bytesMax) {
-            return CompletableFuture.failedFuture(ReplicaErrors.mutationTooLarge(sizeBytes, bytesMax));
+            return CompletableFuture.failedFuture(tooLarge("the mutation has " + Quantities.formatBytes(sizeBytes)
+                    + ", which exceeds the limit of " + Quantities.formatBytes(bytesMax)));
         }
         if (log.readiness() == EntryLog.Readiness.NOT_LEADER) {
             return CompletableFuture.failedFuture(ReplicaErrors.notLeader(log.leader()));
         }
         if (timeoutMs <= 0) {
-            return CompletableFuture.failedFuture(ReplicaErrors.deadlineBeforeProposal());
+            return CompletableFuture.failedFuture(deadlineBeforeProposal());
         }
         Proposal proposal =
                 new Proposal(command, sizeBytes, Deadlines.after(nanoTime, timeoutMs), new CompletableFuture<>());
@@ -94,7 +100,8 @@ public final class Proposer {
                 return CompletableFuture.failedFuture(ReplicaErrors.shuttingDown(log.leader()));
             }
             if (!queue.offer(proposal, Deadlines.after(nanoTime, lingerMs))) {
-                return CompletableFuture.failedFuture(ReplicaErrors.queueFull(queue.size()));
+                return CompletableFuture.failedFuture(overloaded(
+                        "the leader's queue is full: " + queue.size() + " mutations are waiting for replication"));
             }
         }
         packWaiting();
@@ -136,7 +143,12 @@ public final class Proposer {
         }
         failExpired(queuedProposals);
         if (!expiredInFlight.isEmpty()) {
-            fail(expiredInFlight, ReplicaErrors.deadlineOutcomeUnknown());
+            fail(
+                    expiredInFlight,
+                    RegistryException.of(
+                            ErrorCode.DEADLINE_EXCEEDED,
+                            "the mutation timed out while it was being replicated",
+                            ReplicaErrors.RETRY_WITH_SAME_ID));
         }
         if (hasQueuedProposals) {
             packWaiting();
@@ -226,7 +238,12 @@ public final class Proposer {
         if (failure != null) {
             fail(proposals, toError(failure));
         } else if (outcomes == null || outcomes.size() != proposals.size()) {
-            fail(proposals, ReplicaErrors.outcomesMissing(proposals.size()));
+            fail(
+                    proposals,
+                    ReplicaErrors.internal(
+                            "applying a Raft log entry returned the wrong number of results",
+                            new IllegalStateException("expected " + proposals.size()),
+                            ErrorDetail.Applied.APPLIED_UNKNOWN));
         } else {
             for (int i = 0; i < proposals.size(); i++) {
                 proposals.get(i).outcome().complete(outcomes.get(i));
@@ -237,7 +254,7 @@ public final class Proposer {
     private RegistryException toError(Throwable failure) {
         Throwable cause = ReplicaErrors.unwrap(failure);
         if (!(cause instanceof AppendException appendFailure)) {
-            return ReplicaErrors.appendFailed(cause, APPLIED_UNKNOWN);
+            return appendFailed(cause, APPLIED_UNKNOWN);
         }
         return switch (appendFailure.reason()) {
             case NOT_LEADER ->
@@ -247,23 +264,42 @@ public final class Proposer {
             case BUSY ->
                 appendFailure.mayBeAppended()
                         ? ReplicaErrors.leadershipLost(log.leader(), appendFailure)
-                        : ReplicaErrors.tooManyPendingEntries();
+                        : overloaded("the Raft log has too many pending entries");
             case TOO_LARGE ->
                 appendFailure.mayBeAppended()
-                        ? ReplicaErrors.appendFailed(appendFailure, APPLIED_UNKNOWN)
-                        : ReplicaErrors.entryTooLarge();
-            case FAILED ->
-                ReplicaErrors.appendFailed(appendFailure, appendFailure.mayBeAppended() ? APPLIED_UNKNOWN : APPLIED_NO);
+                        ? appendFailed(appendFailure, APPLIED_UNKNOWN)
+                        : tooLarge("the mutation exceeds the size limit of a Raft log entry");
+            case FAILED -> appendFailed(appendFailure, appendFailure.mayBeAppended() ? APPLIED_UNKNOWN : APPLIED_NO);
         };
     }
 
     private static void failExpired(List<Proposal> proposals) {
         if (!proposals.isEmpty()) {
-            fail(proposals, ReplicaErrors.deadlineBeforeProposal());
+            fail(proposals, deadlineBeforeProposal());
         }
     }
 
     private static void fail(List<Proposal> proposals, RegistryException failure) {
         proposals.forEach(proposal -> proposal.outcome().completeExceptionally(failure));
+    }
+
+    private static RegistryException deadlineBeforeProposal() {
+        return ReplicaErrors.deadlineNotApplied(
+                "the mutation timed out before it was written to the Raft log, and was not applied");
+    }
+
+    private static RegistryException appendFailed(Throwable cause, ErrorDetail.Applied applied) {
+        return ReplicaErrors.internal("failed to append the mutation to the Raft log", cause, applied);
+    }
+
+    private static RegistryException overloaded(String message) {
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.OVERLOADED, message, "Retry after a short delay, with fewer concurrent calls.")
+                .setRetryDelay(RegistryException.millis(OVERLOAD_RETRY_DELAY_MS))
+                .build());
+    }
+
+    private static RegistryException tooLarge(String message) {
+        return RegistryException.of(ErrorCode.LIMIT_EXCEEDED, message, "Split it into smaller mutations.");
     }
 }

@@ -48,7 +48,7 @@ public final class ProbeKinds {
      * @throws RegistryException INVALID_REQUEST for the first invalid spec
      */
     public List<ConfiguredProbe> create(List<ProbeSpec> specs) {
-        return create(specs, "probes", ProbeErrors::invalidSpec);
+        return create(specs, "probes", ProbeKinds::invalidSpec);
     }
 
     /**
@@ -111,5 +111,11 @@ public final class ProbeKinds {
         if (!condition) {
             throw new IllegalArgumentException(problem);
         }
+    }
+
+    private static RegistryException invalidSpec(String name, IllegalArgumentException problem) {
+        return RegistryException.invalid(
+                "probe '" + name + "': " + problem.getMessage(),
+                "For the probe kinds and their fields, see docs/operations/probes.md");
     }
 }

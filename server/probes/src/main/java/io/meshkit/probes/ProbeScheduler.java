@@ -2,6 +2,7 @@ package io.meshkit.probes;
 
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ProbeResult;
 import java.time.InstantSource;
@@ -147,7 +148,7 @@ public final class ProbeScheduler implements AutoCloseable {
     }
 
     private ScheduledProbe requireProbe(String name) {
-        return Optional.ofNullable(scheduledProbes.get(name)).orElseThrow(() -> ProbeErrors.notFound(source, name));
+        return Optional.ofNullable(scheduledProbes.get(name)).orElseThrow(() -> notFound(source, name));
     }
 
     @Override
@@ -222,7 +223,7 @@ public final class ProbeScheduler implements AutoCloseable {
         void cancelRun() {
             if (currentRun != null) {
                 currentRun.result.completeExceptionally(
-                        ProbeErrors.notFound(source, definition.spec().getName()));
+                        notFound(source, definition.spec().getName()));
                 currentRun.task.cancel(true);
             }
         }
@@ -280,5 +281,12 @@ public final class ProbeScheduler implements AutoCloseable {
                 ProbeScheduler.this.notifyAll();
             }
         }
+    }
+
+    private static RegistryException notFound(String source, String name) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                source + " has no probe " + name,
+                "To list the probes, run: omnirelay mesh probes list");
     }
 }

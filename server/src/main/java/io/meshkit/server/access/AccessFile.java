@@ -8,6 +8,7 @@ import io.meshkit.server.config.RawSetting;
 import io.meshkit.server.config.YamlSource;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.SeedAccessRequest;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ public final class AccessFile {
         try {
             return parse(String.valueOf(file.getFileName()), TextFiles.read(file));
         } catch (IOException e) {
-            throw AccessErrors.accessFileUnreadable(file, e);
+            throw new ConfigException(List.of("access.file: " + file + " cannot be read: " + FileErrors.describe(e)));
         }
     }
 

@@ -1,9 +1,11 @@
 package io.meshkit.server.access;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.ErrorDetail;
@@ -101,17 +103,32 @@ public final class Authenticator {
         for (String name : scopeHeader.trim().split("[ ,;]+")) {
             Scope scope = Scopes.ofName(name.toLowerCase(Locale.ROOT)).orElse(Scope.SCOPE_UNSPECIFIED);
             if (!principal.holds(scope, nowMs)) {
-                throw forbidden(principal, rule, AccessErrors.scopeNotHeld(principal, nowMs));
+                throw forbidden(
+                        principal,
+                        rule,
+                        "the x-mesh-scope header lists a scope that " + principal.name() + " does not hold",
+                        principal.scopeNames(nowMs).isEmpty()
+                                ? "Omit the header."
+                                : "List only scopes from " + principal.scopeNames(nowMs) + ", or omit the header.");
             }
             widestScope = Scopes.wider(widestScope, scope);
         }
         if (!Scopes.includes(widestScope, rule.scope())) {
-            throw forbidden(principal, rule, AccessErrors.scopeTooNarrow(widestScope, rule.scope()));
+            throw forbidden(
+                    principal,
+                    rule,
+                    "the x-mesh-scope header limits the call to " + Scopes.name(widestScope) + ", but it requires "
+                            + Scopes.name(rule.scope()),
+                    "Add " + Scopes.name(rule.scope()) + " to the header, or omit the header.");
         }
     }
 
-    private RegistryException forbidden(Principal principal, RpcRule rule, ErrorDetail error) {
-        return denials.deny(error, principal.name(), principal.caller().credentialLabel(), rule.rpcName());
+    private RegistryException forbidden(Principal principal, RpcRule rule, String message, String hint) {
+        return denials.deny(
+                Errors.of(ErrorCode.FORBIDDEN, message, hint),
+                principal.name(),
+                principal.caller().credentialLabel(),
+                rule.rpcName());
     }
 
     /** Returns a handle with which an authorized, long-running call can repeat the check. */
@@ -127,7 +144,11 @@ public final class Authenticator {
     public Grants recheck(PresentedCredentials credentials, RpcRule rule) {
         Verdict verdict = evaluate(credentials, rule);
         if (verdict.refusal() != null) {
-            ErrorDetail revoked = AccessErrors.accessLost(verdict.refusal());
+            ErrorDetail revoked = Errors.of(
+                    ErrorCode.FORBIDDEN,
+                    "the caller lost access during the call: "
+                            + verdict.refusal().getMessage(),
+                    verdict.refusal().getHint());
             throw denials.deny(revoked, verdict.principalName(), verdict.credentialLabel(), rule.rpcName());
         }
         return Objects.requireNonNull(verdict.grants());
@@ -145,21 +166,30 @@ public final class Authenticator {
 
     private Verdict evaluate(PresentedCredentials credentials, RpcRule rule) {
         if (credentials.isAmbiguous()) {
-            return unauthenticated(AccessErrors.severalCredentials(), "unknown caller");
+            return unauthenticated(
+                    "unknown caller",
+                    "the call has several authorization headers",
+                    "Send only one, and check whether a proxy adds another.");
         }
         Caller caller;
         try {
             Optional<Caller> authenticatedCaller = authenticate(providers, credentials);
             if (authenticatedCaller.isEmpty()) {
-                return unauthenticated(AccessErrors.noCredential(), "nobody");
+                return unauthenticated(
+                        "nobody",
+                        "no credential was given",
+                        "Send the header 'authorization: Bearer <token>', or present a client certificate.");
             }
             caller = authenticatedCaller.get();
         } catch (AuthenticationProvider.RefusedException e) {
-            return unauthenticated(AccessErrors.credentialRefused(e), "unknown caller");
+            return unauthenticated("unknown caller", String.valueOf(e.getMessage()), e.hint());
         }
         // A client may not authenticate as the registry's internal identity or under a reserved name.
         if (caller.isSystem() || Caller.isReserved(caller.principal())) {
-            return unauthenticated(AccessErrors.reservedPrincipal(caller.principal()), caller.principal());
+            return unauthenticated(
+                    caller.principal(),
+                    "the principal name " + caller.principal() + " is reserved for the registry",
+                    "Use a credential of another principal.");
         }
         Grants grants = accessState.grants(caller);
         long nowMs = accessState.clock().millis();
@@ -183,7 +213,7 @@ public final class Authenticator {
         return Optional.empty();
     }
 
-    private static Verdict unauthenticated(ErrorDetail error, String principalName) {
-        return new Verdict(null, error, principalName, "");
+    private static Verdict unauthenticated(String principalName, String message, String hint) {
+        return new Verdict(null, Errors.of(ErrorCode.UNAUTHENTICATED, message, hint), principalName, "");
     }
 }

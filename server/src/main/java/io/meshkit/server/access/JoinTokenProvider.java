@@ -1,6 +1,7 @@
 package io.meshkit.server.access;
 
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.v1.Credential;
 import java.util.Optional;
 
@@ -26,9 +27,13 @@ public final class JoinTokenProvider implements AuthenticationProvider {
                 .filter(tokenId -> access.joinSecret(tokenId)
                         .filter(sha256 -> TokenText.matches(text, sha256))
                         .isPresent())
-                .orElseThrow(AccessErrors::invalidJoinToken);
+                .orElseThrow(JoinTokenProvider::invalidJoinToken);
         return Optional.of(new Caller(
                 Caller.JOIN_METHOD + "/" + id,
                 Credential.newBuilder().setMethod(Caller.JOIN_METHOD).setId(id).build()));
+    }
+
+    private static RefusedException invalidJoinToken() {
+        return new RefusedException("the join token is not valid", TokenProvider.TOKEN_HINT);
     }
 }

@@ -2,6 +2,7 @@ package io.meshkit.server.access;
 
 import com.google.common.collect.MapMaker;
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.v1.Credential;
 import io.omnirelay.pki.PeerIdentity;
 import java.security.cert.X509Certificate;
@@ -42,9 +43,13 @@ public final class MtlsProvider implements AuthenticationProvider {
         }
         Optional<String> validityError = credentials.validityError(clock.instant());
         if (validityError.isPresent()) {
-            throw AccessErrors.certificateNotCurrent(validityError.get());
+            throw new RefusedException(
+                    validityError.get(),
+                    "If the node's time is wrong, correct its clock. Otherwise reconnect with a certificate that is"
+                            + " valid now. A workload whose certificate has expired must join again with a join"
+                            + " token.");
         }
-        String id = certificate.spiffeId().orElseThrow(AccessErrors::noSingleSpiffeId);
+        String id = certificate.spiffeId().orElseThrow(MtlsProvider::noSingleSpiffeId);
         Caller caller =
                 callers.computeIfAbsent(certificate.certificate(), clientCertificate -> caller(id, clientCertificate));
         if (issuedCertificates == null) {
@@ -52,7 +57,11 @@ public final class MtlsProvider implements AuthenticationProvider {
         }
         String serial = issuedCertificates
                 .acceptedSerial(certificate.certificate(), id)
-                .orElseThrow(() -> AccessErrors.certificateNotIssued(id));
+                .orElseThrow(() -> new RefusedException(
+                        "the registry has not issued this certificate to " + id,
+                        "Get a new certificate with a join token. Either a disaster recovery lost the record of"
+                                + " the presented certificate, or it was signed outside the registry with the"
+                                + " workload CA's key."));
         // The serial numbers differ if a disaster recovery lost this certificate's record. The caller is then
         // identified by the certificate that this one renewed.
         Credential credential = caller.credential();
@@ -76,5 +85,11 @@ public final class MtlsProvider implements AuthenticationProvider {
                         .addAllGroups(Spiffe.groups(id))
                         .setExpiresAtMs(certificate.getNotAfter().getTime())
                         .build());
+    }
+
+    private static RefusedException noSingleSpiffeId() {
+        return new RefusedException(
+                "the client certificate must contain exactly one SPIFFE id",
+                "Use a certificate with one spiffe:// URI among its subject alternative names.");
     }
 }

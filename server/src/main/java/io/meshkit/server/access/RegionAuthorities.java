@@ -7,6 +7,7 @@ import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.SharedCredentials;
 import io.meshkit.v1.SharedCredentials.Authority;
@@ -125,7 +126,10 @@ public final class RegionAuthorities implements AuthenticationProvider {
                         identity.certificate(),
                         unused -> credentials.chain().stream().anyMatch(this::isForeign))
                 && !isRecorded(identity)) {
-            throw AccessErrors.certificateOfOtherRegion();
+            throw new RefusedException(
+                    "the certificate is from the workload CA of another region, and this region has no record of it",
+                    "Retry if it was just issued. To see whether the regions share credentials, run: omnirelay mesh"
+                            + " replication status");
         }
         return Optional.empty();
     }

@@ -1,6 +1,7 @@
 package io.meshkit.server.access;
 
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.v1.Credential;
 import java.util.Optional;
 
@@ -10,6 +11,9 @@ import java.util.Optional;
  * bearer token.
  */
 public final class TokenProvider implements AuthenticationProvider {
+    static final String TOKEN_HINT = "Check that the token is complete, and that this quorum issued it."
+            + " If it has expired or was revoked, request a new one from an administrator.";
+
     private final AccessState access;
     private final TokenUses uses;
 
@@ -28,10 +32,14 @@ public final class TokenProvider implements AuthenticationProvider {
         String id = TokenText.idOf(text);
         AccessState.Token token = access.token(id)
                 .filter(storedToken -> TokenText.matches(text, storedToken.sha256()))
-                .orElseThrow(AccessErrors::invalidBearerToken);
+                .orElseThrow(TokenProvider::invalidBearerToken);
         uses.recordUse(id);
         return Optional.of(new Caller(
                 token.principal(),
                 Credential.newBuilder().setMethod(Caller.TOKEN_METHOD).setId(id).build()));
+    }
+
+    private static RefusedException invalidBearerToken() {
+        return new RefusedException("the bearer token is not valid", TOKEN_HINT);
     }
 }

@@ -129,7 +129,12 @@ public final class Admission {
             int callsMax =
                     kind.hasPriority() ? currentLimits.identityCallsWithReserveMax() : currentLimits.identityCallsMax();
             if (!kind.isStream() && account.held(Resource.CALLS) > callsMax) {
-                throw refusals.counted("identity", AdmissionErrors.tooManyCalls(account.identity, callsMax));
+                throw refusals.counted(
+                        "identity",
+                        TurnQueue.overloaded(
+                                account.identity + " has reached its limit of " + callsMax + " calls in flight",
+                                "Retry with fewer concurrent calls, or raise admission.identity-calls-max.",
+                                TurnQueue.withJitter(Resource.CALLS.retryMs)));
             }
             permit.charge(Resource.MEMORY, CALL_BYTES);
         } catch (RegistryException e) {
@@ -166,14 +171,23 @@ public final class Admission {
         // The node is short of CPU if this call waited too long to start. Each identity may have a few such calls;
         // take() returns a positive wait once that allowance is used up.
         if (Overdue.isCurrentTask() && account.overdueAllowance.take(nanos) > 0) {
-            throw refusals.counted("cpu", AdmissionErrors.cpuSaturated(OVERDUE_RETRY_MS));
+            throw refusals.counted(
+                    "cpu",
+                    TurnQueue.overloaded(
+                            "too many calls are waiting for the CPU of this node",
+                            TurnQueue.BACK_OFF_HINT,
+                            TurnQueue.withJitter(OVERDUE_RETRY_MS)));
         }
         long waitNanos = account.takeFromRate(currentLimits, nanos);
         if (waitNanos > 0) {
             long retryMs = 1 + TimeUnit.NANOSECONDS.toMillis(waitNanos);
             throw refusals.counted(
                     "rate",
-                    AdmissionErrors.rateExceeded(account.identity, currentLimits.identityOpsPerSecond(), retryMs));
+                    TurnQueue.overloaded(
+                            account.identity + " has exceeded its limit of " + currentLimits.identityOpsPerSecond()
+                                    + " calls per second",
+                            "Retry at a lower rate, or raise admission.identity-ops-per-second.",
+                            retryMs));
         }
     }
 
@@ -184,7 +198,12 @@ public final class Admission {
         }
         long percent = 100 * account.held(resource) / Math.max(1, total(resource));
         return refusals.counted(
-                resource.label, AdmissionErrors.exhausted(resource, account.identity, Math.min(100, percent)));
+                resource.label,
+                TurnQueue.overloaded(
+                        "this node has reached its limit of " + resource.description + ", and " + account.identity
+                                + " holds " + Math.min(100, percent) + "% of that",
+                        "Retry after the suggested delay. " + resource.hint,
+                        TurnQueue.withJitter(resource.retryMs)));
     }
 
     /** Returns the amount that all identities together hold. */

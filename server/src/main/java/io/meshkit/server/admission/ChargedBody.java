@@ -1,7 +1,9 @@
 package io.meshkit.server.admission;
 
 import com.google.common.primitives.Bytes;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,10 @@ public final class ChargedBody {
         bytes += part.length;
         long bytesMax = Math.min(BYTES_MAX, permit.unsentBytesMax() / COPIES);
         if (bytes > bytesMax) {
-            throw AdmissionErrors.responseTooLarge(bytesMax, hint);
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the response would exceed " + Quantities.formatMiB(bytesMax),
+                    hint + " Alternatively, raise admission.unsent-bytes-max.");
         }
         permit.chargeResponse((long) COPIES * part.length);
         parts.add(part);

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.omnirelay.transport.Errors;
@@ -41,7 +42,7 @@ final class ChargedUnaryCall<Q, R> extends ChargedCall<Q, R> {
             super.sendMessage(response);
         } else {
             refusal = isMutation()
-                    ? AdmissionErrors.responseDropped(permit.refusal(exhaustedResource))
+                    ? responseDropped(permit.refusal(exhaustedResource))
                     : permit.refusal(exhaustedResource);
         }
     }
@@ -86,5 +87,19 @@ final class ChargedUnaryCall<Q, R> extends ChargedCall<Q, R> {
             // Let the next queued call run. This comes last, because REST encodes the response during close.
             permit.releaseTurn();
         }
+    }
+
+    /**
+     * Converts the error for a mutation that has been applied, because OVERLOADED would tell the client that it was
+     * not.
+     */
+    private static RegistryException responseDropped(RegistryException overloaded) {
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the response was dropped, because "
+                                + overloaded.detail().getMessage(),
+                        "The mutation may have been applied. Retry with the same request id to get the outcome.")
+                .setRetryDelay(overloaded.detail().getRetryDelay())
+                .build());
     }
 }

@@ -1,5 +1,8 @@
 package io.meshkit.server.admission;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.budget.MeteredView;
 import io.meshkit.storage.StoreView;
@@ -54,7 +57,10 @@ public final class MeteredRead implements MeteredView.Meter {
         }
         nextCheckBytes = bytes + CHECK_INTERVAL_BYTES;
         if (permit.isClosed() || (isPastDeadline.getAsBoolean() && permit.delaysOthers())) {
-            throw AdmissionErrors.readTimedOut(bytes);
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "the read timed out after scanning " + Quantities.formatMiB(bytes) + " of records",
+                    "Use a narrower filter, such as a namespace or a role, or increase the timeout.");
         }
         if ((bytes > SMALL_BYTES_MAX && permit.requeue(CallKind.SMALL, CallKind.LIST))
                 || (bytes > LIST_BYTES_MAX && permit.requeue(CallKind.LIST, CallKind.SCAN))) {

@@ -1,5 +1,7 @@
 package io.meshkit.server.admission;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +44,10 @@ final class StalledStreams {
         }
         stalledSinceNanos.forEach((stream, stalledSince) -> {
             if (now - stalledSince >= STALLED_NANOS) {
-                stream.fail(AdmissionErrors.streamStalled());
+                stream.fail(RegistryException.of(
+                        ErrorCode.OVERLOADED,
+                        "the stream was closed to free memory, because the client has stopped reading it",
+                        "Resume the stream, and read its messages as they arrive."));
             }
         });
     }

@@ -3,10 +3,12 @@ package io.meshkit.server.admission;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * just after its caller has timed out. Thread-safe.
  */
 public final class TurnQueue {
+    static final String BACK_OFF_HINT = "Retry after the suggested delay, with fewer concurrent calls.";
+
     /** This many mutations may always run, so that a few stuck ones do not block the others. */
     static final int MUTATIONS_RUNNING_MIN = 64;
 
@@ -40,7 +44,11 @@ public final class TurnQueue {
     private record RejectionPolicy(Refusals refusals, String name, long waitMaxMs, long retryMinMs, long retryMaxMs) {
         RegistryException refusal(long retryMs) {
             return refusals.counted(
-                    name, AdmissionErrors.queueTooLong(name, Math.clamp(retryMs, retryMinMs, retryMaxMs)));
+                    name,
+                    overloaded(
+                            "too many " + name + " are waiting on this node",
+                            BACK_OFF_HINT,
+                            withJitter(Math.clamp(retryMs, retryMinMs, retryMaxMs))));
         }
     }
 
@@ -185,5 +193,16 @@ public final class TurnQueue {
                 startNext();
             }
         }
+    }
+
+    static RegistryException overloaded(String message, String hint, long retryMs) {
+        return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, hint)
+                .setRetryDelay(RegistryException.millis(retryMs))
+                .build());
+    }
+
+    /** Returns a random delay of up to twice the given one, so that callers do not retry together. */
+    static long withJitter(long retryMs) {
+        return retryMs + ThreadLocalRandom.current().nextLong(retryMs + 1);
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.server.bootstrap;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
@@ -17,6 +18,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.RotateAuthorityRequest;
 import io.meshkit.v1.RotateAuthorityResponse;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -57,7 +59,11 @@ public record AuthorityRpcHandlers(
         CaKind kind = CaKind.of(request.getKind());
         X509Certificate newCa = LocalAuthorities.parse(request.getCertificate());
         if (request.getReasonBytes().size() > REASON_BYTES_MAX) {
-            throw BootstrapErrors.reasonTooLong(request.getReasonBytes().size(), REASON_BYTES_MAX);
+            throw RegistryException.invalidField(
+                    "reason",
+                    "the reason has " + request.getReasonBytes().size() + " bytes, but the limit is "
+                            + REASON_BYTES_MAX,
+                    "Shorten the reason.");
         }
         String reason = request.getReason().isEmpty() ? "" : ": " + request.getReason();
         CaRotation rotation = new CaRotation(
@@ -75,10 +81,19 @@ public record AuthorityRpcHandlers(
                 case STEP_TRUST -> rotation.trust();
                 case STEP_ISSUE -> rotation.issue(request.getPrivateKey());
                 case STEP_RETIRE -> response.addAllWaitingFor(rotation.retire());
-                case STEP_UNSPECIFIED, UNRECOGNIZED -> throw BootstrapErrors.missingStep();
+                case STEP_UNSPECIFIED, UNRECOGNIZED ->
+                    throw RegistryException.invalidField(
+                            "step",
+                            "the rotation step is missing or unknown",
+                            "Use STEP_TRUST, STEP_ISSUE or STEP_RETIRE, in that order.");
             }
         } catch (IOException e) {
-            throw BootstrapErrors.caFilesNotUpdated(config.node(), e);
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    config.node() + " cannot update its CA files: " + FileErrors.describe(e),
+                    "Check that the files contain PEM certificates and that the node can write to their directory, then"
+                            + " repeat the command.",
+                    e);
         }
         return response.build();
     }
@@ -87,7 +102,12 @@ public record AuthorityRpcHandlers(
         Instant now = clock.instant();
         if (newCa.getNotBefore().toInstant().isAfter(now)
                 || newCa.getNotAfter().toInstant().isBefore(now.plus(VALIDITY_MIN))) {
-            throw BootstrapErrors.caValidityTooShort(now, VALIDITY_MIN.toDays());
+            throw RegistryException.invalidField(
+                    "certificate",
+                    "the new CA must be valid now (" + now + ") and for at least " + VALIDITY_MIN.toDays()
+                            + " more days",
+                    "Check the clocks of this node and of the machine that created the CA. If both are correct, create"
+                            + " a CA that is valid for longer.");
         }
     }
 

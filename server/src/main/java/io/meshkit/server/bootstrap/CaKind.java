@@ -1,5 +1,6 @@
 package io.meshkit.server.bootstrap;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityKind;
@@ -47,7 +48,7 @@ enum CaKind {
         return Stream.of(values())
                 .filter(kind -> kind.proto == proto)
                 .findFirst()
-                .orElseThrow(BootstrapErrors::missingCaKind);
+                .orElseThrow(CaKind::missingCaKind);
     }
 
     /** Returns the name used by the command line and in metrics. */
@@ -94,5 +95,12 @@ enum CaKind {
     /** Returns the CA with which the reporting member signs certificates of this kind. */
     Optional<Authority> issuerOf(MemberAuthorities report) {
         return casIn(report).filter(Authority::getIssues).findFirst();
+    }
+
+    private static RegistryException missingCaKind() {
+        return RegistryException.invalidField(
+                "kind",
+                "the kind of CA is missing or unknown",
+                "Use AUTHORITY_KIND_CLIENT, AUTHORITY_KIND_WORKLOAD, AUTHORITY_KIND_MEMBER or AUTHORITY_KIND_RAFT.");
     }
 }

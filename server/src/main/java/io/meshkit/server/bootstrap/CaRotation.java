@@ -1,5 +1,6 @@
 package io.meshkit.server.bootstrap;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.raft.NodeId;
@@ -57,7 +58,10 @@ final class CaRotation {
         this.audit = audit;
         this.deadline = deadline;
         if (generation < 2 || newCa.getBasicConstraints() < 0 || !TrustFile.hasSigned(newCa, newCa)) {
-            throw BootstrapErrors.notSuccessor(kind);
+            throw RegistryException.invalidField(
+                    "certificate",
+                    "the certificate is not a self-signed successor of this quorum's " + kind.displayName,
+                    "To create one and rotate to it, run: omnirelay quorum ca rotate " + kind.label());
         }
     }
 
@@ -77,12 +81,18 @@ final class CaRotation {
         try {
             // The keys of the client CA and the Raft CA stay with the operator.
             if (!kind.authority.isOnNodes()) {
-                throw BootstrapErrors.keyStaysWithOperator(kind);
+                throw RegistryException.invalidField(
+                        "step",
+                        "STEP_ISSUE does not apply to the " + kind.displayName + ", whose key is never stored on nodes",
+                        "Skip this step.");
             }
             // Loading verifies that the key matches the certificate.
             var unused = CertificateAuthority.load(pem, keyPem);
         } catch (GeneralSecurityException e) {
-            throw BootstrapErrors.keyMismatch();
+            throw RegistryException.invalidField(
+                    "privateKey",
+                    "privateKey is not the key of the CA certificate",
+                    "Send the matching key in PKCS #8 PEM format.");
         }
         List<MemberAuthorities> reports = synchronizeAllMembers();
         require(reports, this::trusts, "do not trust");
@@ -131,7 +141,10 @@ final class CaRotation {
     private void requireNoApprovals() {
         List<String> policies = authorities.policiesThatGuardCredentials();
         if (!policies.isEmpty()) {
-            throw BootstrapErrors.approvalsRequired(policies);
+            throw RegistryException.precondition(
+                    "cannot rotate the CA: the policies " + policies
+                            + " require approvals for new credentials, and a new CA could bypass them",
+                    "Get approval to remove these policies, start the rotation, and then restore them.");
         }
     }
 
@@ -164,7 +177,10 @@ final class CaRotation {
                 authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST, deadline.remainingMs() * 3 / 4);
         requireHealthy(reports);
         if (reports.stream().flatMap(kind::casIn).anyMatch(ca -> ca.getGeneration() >= generation && !isNewCa(ca))) {
-            throw BootstrapErrors.rotationSuperseded(kind);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "another rotation of the " + kind.displayName + " has superseded this one",
+                    "Wait for that rotation to finish, or start a new one.");
         }
         return reports;
     }
@@ -172,24 +188,34 @@ final class CaRotation {
     private static void requireHealthy(List<MemberAuthorities> reports) {
         for (MemberAuthorities report : reports) {
             if (!report.getError().isEmpty()) {
-                throw BootstrapErrors.memberUnreachable(report);
+                throw rotationBlocked(
+                        "a CA rotation needs every member, but " + report.getNode() + " does not answer: "
+                                + report.getError(),
+                        "Start or remove that member");
             }
             if (report.getProblemsCount() > 0) {
-                throw BootstrapErrors.memberHasProblems(report);
+                throw rotationBlocked(
+                        "cannot rotate the CA: on " + report.getNode() + ", "
+                                + String.join("; ", report.getProblemsList()),
+                        "Correct that member's files");
             }
         }
     }
 
     private void requireKeyHolder(List<MemberAuthorities> reports) {
         if (reports.stream().noneMatch(report -> report.getAcceptsKeysList().contains(kind.proto))) {
-            throw BootstrapErrors.noKeyHolder(kind);
+            throw rotationBlocked(
+                    "cannot rotate the CA: no member accepts the key of the " + kind.displayName,
+                    "Set bootstrap.share-issuing-keys to true on a member, or restore a member's deleted key file");
         }
     }
 
     private void require(List<MemberAuthorities> reports, Predicate<MemberAuthorities> condition, String failureText) {
         List<String> laggingMembers = membersFailing(reports, condition);
         if (!laggingMembers.isEmpty()) {
-            throw BootstrapErrors.membersLagging(laggingMembers, failureText, kind);
+            throw rotationBlocked(
+                    "the members " + laggingMembers + " " + failureText + " the new " + kind.displayName,
+                    "Check those members' logs for the cause, complete any rotation step that was skipped");
         }
     }
 
@@ -205,5 +231,10 @@ final class CaRotation {
     private void auditStep(String step) {
         audit.accept(step + " " + newCa.getSubjectX500Principal().getName() + ", SHA-256 "
                 + Fingerprints.sha256(List.of(newCa)));
+    }
+
+    private static RegistryException rotationBlocked(String message, String remedy) {
+        return RegistryException.precondition(
+                message, remedy + ", then repeat the command. " + BootstrapErrors.CA_STATUS_HINT);
     }
 }

@@ -171,7 +171,10 @@ public final class Issuer {
         }
         SigningKey signingKey = load(certificate, key);
         if (receivedKeys.isRetired(signingKey.authority().root().certificate())) {
-            throw BootstrapErrors.issuingKeyRetired(this);
+            throw BootstrapErrors.cannotIssue(
+                    this,
+                    "this node's " + this.keyName() + " belongs to a retired CA",
+                    "Retry on another node. " + BootstrapErrors.CA_STATUS_HINT);
         }
         return signingKey;
     }
@@ -192,7 +195,11 @@ public final class Issuer {
 
     private SigningKey load(@Nullable Path certificateFile, @Nullable Path keyFile) {
         if (certificateFile == null || keyFile == null) {
-            throw BootstrapErrors.noIssuingKey(this);
+            throw BootstrapErrors.cannotIssue(
+                    this,
+                    "this node has no " + this.keyName(),
+                    "Retry on another node, or set " + this.settingPrefix() + ".certificate and " + this.settingPrefix()
+                            + ".key. " + BootstrapErrors.CA_STATUS_HINT);
         }
         try {
             // Only the testkit's registry runs on Windows, with keys that it has written itself.
@@ -200,11 +207,15 @@ public final class Issuer {
                     PlatformFiles.isPosix(keyFile) ? Files.getPosixFilePermissions(keyFile) : Set.of();
             for (PosixFilePermission permission : mode) {
                 if (NON_OWNER_PERMISSIONS.contains(permission)) {
-                    throw BootstrapErrors.issuingKeyExposed(
+                    throw BootstrapErrors.cannotIssue(
                             this,
-                            keyFile.equals(key)
-                                    ? "of " + settingPrefix + ".key"
-                                    : String.valueOf(keyFile.getFileName()));
+                            "this node cannot use its " + this.keyName()
+                                    + ", because other users can access the key file",
+                            "Run chmod 600 on the file "
+                                    + (keyFile.equals(key)
+                                            ? "of " + settingPrefix + ".key"
+                                            : String.valueOf(keyFile.getFileName()))
+                                    + ", or retry on another node.");
                 }
             }
             // Re-encode only the certificates, because the file may also contain the key and this text is sent to
@@ -214,7 +225,14 @@ public final class Issuer {
                     .collect(Collectors.joining());
             return new SigningKey(SignatureChecks.loadAuthority(pem, TextFiles.read(keyFile)), pem);
         } catch (IOException | GeneralSecurityException e) {
-            throw BootstrapErrors.issuingKeyUnusable(this, e);
+            throw new RegistryException(
+                    BootstrapErrors.cannotIssue(
+                                    this,
+                                    "this node failed to load its " + this.keyName(),
+                                    "Check the files of " + this.settingPrefix() + ".certificate and "
+                                            + this.settingPrefix() + ".key, or retry on another node.")
+                            .detail(),
+                    e);
         }
     }
 

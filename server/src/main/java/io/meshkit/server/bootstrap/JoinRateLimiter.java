@@ -1,5 +1,6 @@
 package io.meshkit.server.bootstrap;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.util.function.LongSupplier;
 
@@ -36,7 +37,12 @@ public final class JoinRateLimiter {
         long max = limitPerSecond.getAsLong();
         if (requestsInWindow >= max) {
             long waitMs = Math.max(1, (SECOND_NANOS - (now - windowStartNanos)) / 1_000_000);
-            throw BootstrapErrors.joinRateExceeded(max, waitMs);
+            throw new RegistryException(RegistryException.detail(
+                            ErrorCode.OVERLOADED,
+                            "this node has reached its limit of " + max + " joins per second",
+                            "Retry after the suggested delay, or raise bootstrap.joins-per-second.")
+                    .setRetryDelay(RegistryException.millis(waitMs))
+                    .build());
         }
         requestsInWindow++;
     }

@@ -1,6 +1,7 @@
 package io.meshkit.server.bootstrap;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
 import io.meshkit.server.access.JoinTokenText;
 import io.meshkit.server.access.TokenText;
 import io.meshkit.server.rpc.NodeRpcHandlers;
@@ -39,7 +40,10 @@ public final class JoinTokens {
 
     private PreprocessedRequest issue(IssueJoinTokenRequest request) {
         if (!request.getTokenId().isEmpty() || !request.getSecretSha256().isEmpty()) {
-            throw BootstrapErrors.tokenFieldsSet();
+            throw RegistryException.invalidField(
+                    "tokenId",
+                    "the request must not set tokenId or secretSha256",
+                    "Omit both fields. The registry generates them.");
         }
         // A token for a new quorum member must not name the id of a current member.
         if (request.hasMember()) {

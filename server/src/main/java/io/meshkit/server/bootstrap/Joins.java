@@ -2,7 +2,9 @@ package io.meshkit.server.bootstrap;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
@@ -90,12 +92,17 @@ public final class Joins {
 
     private PreprocessedRequest join(JoinRequest request, Principal principal) {
         if (!principal.caller().credential().getMethod().equals(Caller.JOIN_METHOD)) {
-            throw BootstrapErrors.joinTokenRequired(principal.name());
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "joining requires a join token, but " + principal.name()
+                            + " authenticated with another kind of credential",
+                    "Send a join token (prefix mkj_) as the bearer token. To create one, run: omnirelay mesh bootstrap"
+                            + " issue-token --role ROLE");
         }
         if (!request.getSerial().isEmpty()
                 || !request.getPublicKeySha256().isEmpty()
                 || request.getAttestedCount() > 0) {
-            throw BootstrapErrors.serverFieldsSet();
+            throw serverFieldsSet();
         }
         String spiffeId = SpiffePaths.expand(quorumId, request.getSpiffeId());
         Optional<String> member = SpiffePaths.memberOf(quorumId, spiffeId);
@@ -124,15 +131,23 @@ public final class Joins {
 
     private PreprocessedRequest renew(RenewCertificateRequest request, Principal principal) {
         if (!principal.caller().credential().getMethod().equals(Caller.MTLS_METHOD)) {
-            throw BootstrapErrors.certificateRequired(principal.name());
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "renewal requires a client certificate, but " + principal.name()
+                            + " authenticated with another kind of credential",
+                    "Present the certificate to be renewed over mTLS, and send no bearer token.");
         }
         if (SpiffePaths.memberOf(quorumId, principal.name()).isPresent()) {
             // Members renew on the internal node port. A certificate with a member's name that arrives on a client port
             // cannot come from the member CA.
-            throw BootstrapErrors.memberOnClientPort(principal.name());
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    principal.name()
+                            + " identifies a quorum member, whose certificate cannot be renewed through the client API",
+                    "Members renew their certificates automatically. Use a workload certificate for this call.");
         }
         if (!request.getServerCertificate().isEmpty()) {
-            throw BootstrapErrors.serverFieldsSet();
+            throw serverFieldsSet();
         }
         // A workload that joined in another region keeps that region's trust domain.
         String trustDomain = SpiffePaths.trustDomain(principal.name());
@@ -184,7 +199,10 @@ public final class Joins {
         try {
             clientPortCertificate = Pem.certificate(request.getServerCertificate());
         } catch (CertificateException e) {
-            throw BootstrapErrors.invalidServerCertificate();
+            throw RegistryException.invalidField(
+                    "serverCertificate",
+                    "serverCertificate is not a valid X.509 certificate",
+                    "Send the certificate in PEM format.");
         }
         PeerIdentity member = PeerIdentity.of(presentedCertificate);
         PeerIdentity server = PeerIdentity.of(clientPortCertificate);
@@ -210,14 +228,14 @@ public final class Joins {
                 || !request.getPublicKeySha256().isEmpty()
                 || request.hasFirstCertificate()
                 || request.getAddedHostsCount() > 0) {
-            throw BootstrapErrors.serverFieldsSet();
+            throw serverFieldsSet();
         }
         rateLimiter.acquire();
         SigningRequest signingRequest = parse(request.getCertificateRequest());
         byte[] message = PossessionProof.ofRenewal(
                 trustDomain, serial, HexFormat.of().formatHex(signingRequest.publicKeySha256()));
         if (!signingRequest.signed(message, request.getSignature().toByteArray())) {
-            throw BootstrapErrors.invalidRenewalProof();
+            throw BootstrapErrors.invalidProof("signature", "certificate");
         }
         RenewCertificateRequest preparedRequest = request.toBuilder()
                 .setSerial(newSerial())
@@ -237,12 +255,22 @@ public final class Joins {
 
     private static SigningRequest parse(String pem) {
         if (pem.length() > CERTIFICATE_REQUEST_BYTES_MAX) {
-            throw BootstrapErrors.signingRequestTooLong(pem.length(), CERTIFICATE_REQUEST_BYTES_MAX);
+            throw new RegistryException(RegistryException.detail(
+                            ErrorCode.LIMIT_EXCEEDED,
+                            "certificateRequest has " + pem.length() + " characters, but the limit is "
+                                    + CERTIFICATE_REQUEST_BYTES_MAX,
+                            "Remove optional content from the certificate request. Only its key is used.")
+                    .setField("certificateRequest")
+                    .build());
         }
         try {
             return SigningRequest.parse(pem);
         } catch (GeneralSecurityException e) {
-            throw BootstrapErrors.invalidSigningRequest(e);
+            throw RegistryException.invalidField(
+                    "certificateRequest",
+                    String.valueOf(e.getMessage()),
+                    "Send a PKCS #10 request in PEM format, with an EC key on P-256 or P-384, or an RSA key of 2048 to"
+                            + " 4096 bits.");
         }
     }
 
@@ -293,5 +321,12 @@ public final class Joins {
         long lifetime = Times.unixMs(record.getExpiresAt()) - issuedAtMs;
         return Times.timestamp(
                 issuedAtMs + (long) (lifetime * (RENEW_FRACTION_MIN + RENEW_FRACTION_JITTER * random.nextDouble())));
+    }
+
+    private static RegistryException serverFieldsSet() {
+        return RegistryException.invalidField(
+                "serial",
+                "the request sets fields that only the registry may set",
+                "Omit serial, publicKeySha256, attested, firstCertificate, serverCertificate and addedHosts.");
     }
 }

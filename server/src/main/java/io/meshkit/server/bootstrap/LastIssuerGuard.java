@@ -1,5 +1,6 @@
 package io.meshkit.server.bootstrap;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.members.IssuerGuard;
 import io.meshkit.v1.MemberAuthorities;
@@ -27,7 +28,13 @@ public record LastIssuerGuard(Authorities authorities) implements IssuerGuard {
         List<CaKind> lostKeys =
                 keysLostWithout(leavingMember, authorities.reports(Authorities.ReportMode.SYNCHRONIZE_FIRST));
         if (!lostKeys.isEmpty()) {
-            throw BootstrapErrors.lastIssuer(leavingMember, lostKeys);
+            throw RegistryException.precondition(
+                    "without " + leavingMember
+                            + ", no running member could issue or renew certificates: none has the key of the "
+                            + lostKeys.stream().map(kind -> kind.displayName).collect(Collectors.joining(" or the "))
+                            + ". See omnirelay quorum ca status, or repeat with --force",
+                    "Start another member that has the key, or give the key to a running one. If the key is lost, use"
+                            + " --force, then replace the CA: omnirelay quorum ca rotate CA");
         }
     }
 

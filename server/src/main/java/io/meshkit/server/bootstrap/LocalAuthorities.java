@@ -1,5 +1,6 @@
 package io.meshkit.server.bootstrap;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.internal.v1.IssuingKey;
@@ -44,7 +45,10 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
         try {
             return Pem.certificate(pem);
         } catch (CertificateException e) {
-            throw BootstrapErrors.invalidCaCertificate();
+            throw RegistryException.invalidField(
+                    "certificate",
+                    "the CA certificate is not a valid X.509 certificate",
+                    "Send the certificate in PEM format.");
         }
     }
 
@@ -184,8 +188,14 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
                         .setPrivateKey(signingKey.authority().root().privateKeyPem())
                         .build())
                 .orElseThrow(() -> config.bootstrap().sharesKeys()
-                        ? BootstrapErrors.noKeyToShare(config.node(), kind)
-                        : BootstrapErrors.keyNotShared(config.node(), kind));
+                        ? RegistryException.precondition(
+                                config.node() + " has no usable key of the " + kind.displayName
+                                        + " to share with other members",
+                                BootstrapErrors.CA_STATUS_HINT)
+                        : RegistryException.precondition(
+                                config.node() + " does not share the key of the " + kind.displayName
+                                        + ": key sharing is off on that node",
+                                "Set bootstrap.share-issuing-keys to true there."));
     }
 
     /**
@@ -197,16 +207,27 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
         CaKind kind = CaKind.of(key.getKind());
         if (!acceptsKeys(kind)) {
             throw config.bootstrap().sharesKeys()
-                    ? BootstrapErrors.keyWithheld(config.node(), kind)
-                    : BootstrapErrors.keyNotAccepted(config.node(), kind);
+                    ? keyWithheld(config.node(), kind)
+                    : RegistryException.precondition(
+                            config.node() + " cannot store the key of the " + kind.displayName
+                                    + ": key sharing is off on that node",
+                            "Set bootstrap.share-issuing-keys to true there. " + BootstrapErrors.CA_STATUS_HINT);
         }
         if (!kind.trustFile(config).trusts(parse(key.getCertificate()))) {
-            throw BootstrapErrors.keyOfUntrustedCa(config.node(), kind);
+            throw RegistryException.precondition(
+                    config.node() + " cannot store the key of the " + kind.displayName + ": it does not trust that CA",
+                    "Retry when the CA rotation has added the new CA on every member. "
+                            + BootstrapErrors.CA_STATUS_HINT);
         }
         try {
             new ReceivedKeys(config, kind).store(key.getCertificate(), key.getPrivateKey());
         } catch (IOException | GeneralSecurityException e) {
-            throw BootstrapErrors.keyNotStored(config.node(), kind, e);
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    config.node() + " cannot store the key of the " + kind.displayName + ": " + FileErrors.describe(e),
+                    "Give the node write access to the directory of tls.raft.key, or set bootstrap.share-issuing-keys"
+                            + " to false.",
+                    e);
         }
     }
 
@@ -219,5 +240,13 @@ record LocalAuthorities(ServerConfig config, MemberAuthority memberAuthority, Tl
         } catch (IOException e) {
             return 0;
         }
+    }
+
+    private static RegistryException keyWithheld(String node, CaKind kind) {
+        return RegistryException.precondition(
+                node + " cannot store the key of the " + kind.displayName
+                        + ": its configured key file was deleted, so it accepts no copy of the key",
+                "Restore the file or remove its setting if the node should hold the key. "
+                        + BootstrapErrors.CA_STATUS_HINT);
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.server.bootstrap;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.server.members.QuorumMembers;
@@ -56,13 +57,28 @@ public final class MemberAuthority {
         Issuer.SigningKey signingKey = issuer.signingKey();
         X509Certificate memberCa = signingKey.authority().root().certificate();
         if (clientTrust.contains(memberCa)) {
-            throw BootstrapErrors.memberCaTrustedForClients(issuer);
+            throw BootstrapErrors.cannotIssue(
+                    issuer,
+                    "this node cannot issue member certificates: tls.client.ca contains the member CA, so its key could"
+                            + " be used to impersonate an administrator",
+                    "Remove the certificate of bootstrap.member-issuer.certificate from tls.client.ca, or retry on"
+                            + " another node.");
         }
         if (!memberTrust.contains(memberCa)) {
-            throw BootstrapErrors.memberCaNotTrustedByMembers(issuer);
+            throw BootstrapErrors.cannotIssue(
+                    issuer,
+                    "this node cannot issue member certificates: tls.raft.ca lacks the member CA, so the members would"
+                            + " reject them",
+                    "Append bootstrap.member-issuer.certificate to the file of tls.raft.ca on every node, or retry on"
+                            + " another node.");
         }
         if (!serverTrust.contains(memberCa)) {
-            throw BootstrapErrors.memberCaNotTrustedByClients(issuer);
+            throw BootstrapErrors.cannotIssue(
+                    issuer,
+                    "this node cannot issue member certificates: bootstrap.server-trust lacks the member CA, so clients"
+                            + " would reject them",
+                    "Append bootstrap.member-issuer.certificate to the file of bootstrap.server-trust on every node and"
+                            + " to the clients' CA files, or retry on another node.");
         }
         return signingKey;
     }
@@ -77,14 +93,23 @@ public final class MemberAuthority {
         if (members.get().stream()
                 .anyMatch(member -> member.role() == Member.Role.VOTER
                         && member.id().value().equals(node))) {
-            throw BootstrapErrors.alreadyMember(node);
+            throw new RegistryException(RegistryException.detail(
+                            ErrorCode.ALREADY_EXISTS,
+                            node + " is already a member of the quorum",
+                            "Give the new node an id that has never been used in this quorum.")
+                    .setField("member.node")
+                    .build());
         }
     }
 
     /** Throws FORBIDDEN if the node is not a member of the quorum. */
     void requireMember(String node) {
         if (members.get().stream().noneMatch(member -> member.id().value().equals(node))) {
-            throw BootstrapErrors.notMember(node);
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    node + " is not a member of the quorum, so its member certificate cannot be renewed",
+                    "If the node is still joining, its certificate is renewed automatically once it is a member. If it"
+                            + " was removed, stop it; it can only join again with a new id.");
         }
     }
 

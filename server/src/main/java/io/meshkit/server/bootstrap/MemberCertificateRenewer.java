@@ -3,6 +3,7 @@ package io.meshkit.server.bootstrap;
 import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 
 import com.google.protobuf.ByteString;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
@@ -258,7 +259,7 @@ final class MemberCertificateRenewer {
         Optional<CurrentIssuer> currentIssuer = issuer.get();
         Predicate<NodeId> canSign =
                 node -> currentIssuer.isEmpty() || currentIssuer.get().holders().contains(node);
-        RegistryException lastError = BootstrapErrors.noMemberCaKey();
+        RegistryException lastError = RegistryException.precondition("no member has the key of the member CA", "");
         try {
             if (canSign.test(replica.self())) {
                 return localRenewer.renew(request, replica.self(), currentCertificate, Deadline.inMs(RPC_TIMEOUT_MS));
@@ -277,7 +278,11 @@ final class MemberCertificateRenewer {
                 lastError = e;
             }
         }
-        throw BootstrapErrors.renewalFailed(lastError);
+        throw RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "no member could renew the certificate: " + lastError.getMessage(),
+                BootstrapErrors.CA_STATUS_HINT,
+                lastError);
     }
 
     /** Stops contacting further members. May be called from any thread. */

@@ -24,7 +24,7 @@ public final class PossessionAttestor implements Attestor {
                 quorumId, tokenId, request.getSpiffeId(), HexFormat.of().formatHex(signingRequest.publicKeySha256()));
         if (!signingRequest.signed(
                 message, request.getAttestation().getSignature().toByteArray())) {
-            throw BootstrapErrors.invalidJoinProof();
+            throw BootstrapErrors.invalidProof("attestation.signature", "token");
         }
         return request.getAttestation().getFactsMap();
     }

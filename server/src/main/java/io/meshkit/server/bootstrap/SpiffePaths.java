@@ -23,7 +23,10 @@ final class SpiffePaths {
             return spiffeId.isEmpty() ? "" : SCHEME + trustDomain + "/" + spiffeId;
         }
         if (!spiffeId.startsWith(SCHEME + trustDomain + "/")) {
-            throw BootstrapErrors.foreignTrustDomain(trustDomain);
+            throw RegistryException.invalidField(
+                    "spiffeId",
+                    "the SPIFFE id belongs to another trust domain",
+                    "Use an id that starts with spiffe://" + trustDomain + "/, or specify only the path.");
         }
         return spiffeId;
     }

@@ -1,5 +1,6 @@
 package io.meshkit.server.bootstrap;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.pki.Fingerprints;
 import io.omnirelay.pki.Pem;
@@ -81,7 +82,11 @@ public final class TrustFile {
         try {
             return Pem.certificates(TextFiles.read(file));
         } catch (IOException | CertificateException e) {
-            throw BootstrapErrors.trustFileUnreadable(setting, e);
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "this node cannot read the CA certificates of " + setting,
+                    "Check that the file exists on the node, is readable, and contains PEM certificates.",
+                    e);
         }
     }
 }

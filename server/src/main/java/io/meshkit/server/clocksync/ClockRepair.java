@@ -2,7 +2,6 @@ package io.meshkit.server.clocksync;
 
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Durations;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
@@ -52,8 +51,7 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
         long timeMs = majoritySystemTime();
         long waitedMs = TimeUnit.NANOSECONDS.toMillis(clocks.clock().nanos() - arrivedNanos);
         if (request.hasTime() && !CheckedClock.agree(Times.unixMs(request.getTime()) + waitedMs, timeMs)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
+            throw RegistryException.precondition(
                     "cannot repair the clock: the members' system clocks show " + Instant.ofEpochMilli(timeMs)
                             + ", but the caller's shows " + Instant.ofEpochMilli(Times.unixMs(request.getTime())),
                     "Correct the clocks that are wrong, then repeat the command.");
@@ -79,8 +77,7 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
     private long majoritySystemTime() {
         ClockReadings readings = clocks.read();
         return readings.majoritySystemTime()
-                .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
+                .orElseThrow(() -> RegistryException.precondition(
                         "cannot repair the clock: no majority of the members reports the same system time",
                         "Correct their clocks, and start or upgrade the members that do not answer. To find them,"
                                 + " run: omnirelay doctor"));

@@ -1,6 +1,7 @@
 package io.meshkit.server.compat;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.admission.MessageSizes;
 import io.meshkit.server.rpc.ReadHeap;
@@ -164,7 +165,10 @@ final class ControlReads {
     private static <T> void addWithinLimit(List<T> page, List<T> items, String hint) {
         items.addAll(page);
         if (items.size() > RESPONSE_ITEMS_MAX) {
-            throw CompatErrors.tooManyItems(RESPONSE_ITEMS_MAX, hint);
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the response would have more than " + RESPONSE_ITEMS_MAX + " elements",
+                    hint);
         }
     }
 }

@@ -54,7 +54,10 @@ record ShardFilter(String namespace, String owner, List<Integer> statuses, Strin
     private static int parseStatus(String text) {
         Integer number = STATUSES.get(text.toLowerCase(Locale.ROOT));
         if (number == null) {
-            throw CompatErrors.unknownStatus(text);
+            throw RegistryException.invalidField(
+                    "status",
+                    "unknown status: " + (text.length() > 64 ? text.substring(0, 64) + "…" : text),
+                    "Use active, draining, paused or disabled.");
         }
         return number;
     }

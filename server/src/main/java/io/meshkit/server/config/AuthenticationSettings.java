@@ -96,20 +96,28 @@ final class AuthenticationSettings {
         if (issuer.isEmpty()) {
             if (!file.isEmpty() || !url.isEmpty()) {
                 // Keys are configured, but no issuer.
-                problems.add(ConfigErrors.missingJwtIssuer());
+                problems.add(
+                        "authentication.jwt.issuer is required when jwks-file or jwks-url is set; set it to the iss"
+                                + " claim of the tokens");
             }
             return null;
         }
         if (file.isEmpty() == url.isEmpty()) {
-            problems.add(file.isEmpty() ? ConfigErrors.missingJwksSource() : ConfigErrors.twoJwksSources());
+            problems.add(
+                    file.isEmpty()
+                            ? "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given, because"
+                                    + " authentication.jwt.issuer is set"
+                            : "authentication.jwt.jwks-file and authentication.jwt.jwks-url are both set; remove one");
         }
         if (!url.isEmpty() && !isHttps(url)) {
-            problems.add(ConfigErrors.invalidJwksUrl(url));
+            problems.add("authentication.jwt.jwks-url: '" + url + "' is not an https URL with a host");
         }
         String prefix = values.text(JWT + "prefix");
         // Append a sample character to test whether the prefix can begin a valid principal name.
         if (!AccessChecks.isPrincipal(prefix + "x") || prefix.startsWith("spiffe:")) {
-            problems.add(ConfigErrors.invalidJwtPrefix(prefix));
+            problems.add("authentication.jwt.prefix: '" + prefix
+                    + "' is not a valid prefix for principals: use letters, digits and . _ @ : / + = -, start"
+                    + " with a letter or digit, and avoid the reserved prefixes meshkit:, system: and spiffe:");
         }
         String audience = values.text(JWT + "audience");
         return new ServerConfig.Jwt(
@@ -143,7 +151,8 @@ final class AuthenticationSettings {
                 Stream.of(text.split(",", -1)).map(String::trim).collect(Collectors.toCollection(TreeSet::new));
         for (String name : names) {
             if (!JwtRules.ALGORITHMS.contains(name)) {
-                problems.add(ConfigErrors.unknownJwtAlgorithm(name));
+                problems.add("authentication.jwt.algorithms: '" + name + "' is not one of "
+                        + String.join(", ", JwtRules.ALGORITHMS));
             }
         }
         return names.stream()

@@ -44,7 +44,8 @@ final class BootstrapSettings {
                             "",
                             "PEM certificate of the member CA, with which this node signs member certificates. It must"
                                     + " be in tls.raft.ca and bootstrap.server-trust of every node and be trusted by"
-                                    + " clients, and must not be in tls.client.ca. Empty: this node signs only with a key"
+                                    + " clients, and must not be in tls.client.ca. Empty: this node signs only with"
+                                    + " a key"
                                     + " that another member has shared.")
                     .hazard("in tls.client.ca it would let anyone with its key create administrators, so the node then"
                             + " refuses to issue certificates"),
@@ -106,7 +107,7 @@ final class BootstrapSettings {
             @Nullable Path key,
             List<String> problems) {
         if ((certificate == null) != (key == null)) {
-            problems.add(ConfigErrors.incompleteIssuer(certificateName, keyName));
+            problems.add(certificateName + " and " + keyName + " must be set together");
         }
     }
 

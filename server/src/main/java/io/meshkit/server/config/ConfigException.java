@@ -17,4 +17,8 @@ public final class ConfigException extends Exception {
     public List<String> problems() {
         return problems;
     }
+
+    static String unknownSetting(String location, String suggestion) {
+        return location + ": no such setting" + suggestion;
+    }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.server.config;
 
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.json.Suggestions;
 import java.io.IOException;
@@ -96,9 +97,10 @@ public final class ConfigLoader {
         try {
             return TextFiles.read(file);
         } catch (NoSuchFileException e) {
-            throw ConfigErrors.fileNotFound(file);
+            throw new ConfigException(List.of(file + ": no such file; check the path"));
         } catch (IOException e) {
-            throw ConfigErrors.fileUnreadable(file, e);
+            throw new ConfigException(List.of(
+                    file + ": cannot be read: " + FileErrors.describe(e) + "; check that the node's user may read it"));
         }
     }
 
@@ -107,7 +109,7 @@ public final class ConfigLoader {
         for (String flag : flags) {
             int equals = flag.indexOf('=');
             if (equals < 1) {
-                problems.add(ConfigErrors.malformedOverride(flag));
+                problems.add("--set " + flag + ": expected key=value");
             } else {
                 values.put(flag.substring(0, equals), new RawSetting(flag.substring(equals + 1), "--set"));
             }
@@ -119,7 +121,7 @@ public final class ConfigLoader {
     private RawSetting validate(String key, RawSetting raw) {
         Setting setting = Settings.find(key);
         if (setting == null) {
-            problems.add(ConfigErrors.unknownSetting(raw.origin() + ": " + key, suggestion(key)));
+            problems.add(ConfigException.unknownSetting(raw.origin() + ": " + key, suggestion(key)));
             return raw;
         }
         String text = setting.normalize(raw.text());
@@ -169,7 +171,7 @@ public final class ConfigLoader {
                 && !key.startsWith("transport-policy.")) {
             values.put(key, new RawSetting(missingValuePlaceholder, "not given"));
         } else if (setting.defaultValue() == null) {
-            problems.add(ConfigErrors.missingSetting(key, setting));
+            problems.add(key + ": must be given. " + setting.description());
         } else {
             values.put(key, new RawSetting(setting.defaultValue(), RawSetting.DEFAULT));
         }

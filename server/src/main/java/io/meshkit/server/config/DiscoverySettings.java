@@ -78,7 +78,7 @@ final class DiscoverySettings {
     static ServerConfig.@Nullable Dns dns(ResolvedSettings values, List<String> problems) {
         String domain = values.text("dns.domain");
         if (!DOMAIN.matcher(domain).matches()) {
-            problems.add(ConfigErrors.invalidDnsDomain());
+            problems.add("dns.domain: must be a domain name of at most 100 characters, such as mesh.internal");
         }
         int port = (int) values.number("dns.port");
         return port == 0

@@ -56,7 +56,7 @@ final class Environment {
                         .orElse("");
                 String location = raw.origin().equals(name) ? "" : raw.origin() + ": ";
                 if (startsWithSection(name)) {
-                    problems.add(ConfigErrors.unknownSetting(location + name, hint));
+                    problems.add(ConfigException.unknownSetting(location + name, hint));
                 } else {
                     warnings.add(location + name + " is not a setting and is ignored" + hint);
                 }

@@ -107,13 +107,13 @@ final class EnvironmentFile {
         String rest = restOfLine();
         if (quoted == null) {
             if (rest.startsWith("\"") || rest.startsWith("'")) {
-                problems.add(ConfigErrors.unclosedQuote(location));
+                problems.add(location + ": the closing quote is missing");
             }
             String value = (followsWhitespace ? " " + rest : rest).replaceFirst("\\h#.*", "");
             return expand(value.strip(), IN_UNQUOTED);
         }
         if (!rest.isBlank() && !rest.strip().startsWith("#")) {
-            problems.add(ConfigErrors.textAfterQuote(location));
+            problems.add(location + ": unexpected text after the closing quote; put the whole value in quotes");
         }
         return quoted.group(1) == null
                 ? quoted.group(2).replace("\\'", "'")
@@ -143,7 +143,8 @@ final class EnvironmentFile {
     /** Counts the value towards the limit on added text, and returns false if the limit is exceeded. */
     private boolean countExpansion(String value) {
         if (addedChars <= ADDED_CHARS_MAX && addedChars + value.length() > ADDED_CHARS_MAX) {
-            problems.add(ConfigErrors.expansionTooLong(location, ADDED_CHARS_MAX));
+            problems.add(location + ": the variable references expand to more than " + ADDED_CHARS_MAX
+                    + " characters; write $$ for a dollar sign");
         }
         addedChars += value.length();
         return addedChars <= ADDED_CHARS_MAX;
@@ -174,8 +175,14 @@ final class EnvironmentFile {
             return value;
         }
         if (operator.endsWith("?")) {
-            problems.add(ConfigErrors.missingVariable(location, name, reference.group("word")));
+            problems.add(missingVariable(location, name, reference.group("word")));
         }
         return expand(reference.group("word"), IN_UNQUOTED);
+    }
+
+    private static String missingVariable(String location, String name, String explanation) {
+        return location + ": the required variable $" + name + " has no value"
+                + (explanation.isEmpty() ? "" : " (" + explanation + ")")
+                + "; set it in the environment or earlier in this file";
     }
 }

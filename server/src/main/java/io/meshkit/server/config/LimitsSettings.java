@@ -68,7 +68,8 @@ final class LimitsSettings {
                             0,
                             0,
                             MIB,
-                            "TLS handshakes that one IP address can have in flight on each TCP port, or an eighth of its"
+                            "TLS handshakes that one IP address can have in flight on each TCP port, or an eighth"
+                                    + " of its"
                                     + " connections older than 20 s if that is more. Others wait for their turn.")
                     .zeroMeans("eight for each CPU core"),
             number(
@@ -155,7 +156,8 @@ final class LimitsSettings {
                     "http3.congestion-control",
                     "bbr",
                     List.of("bbr", "cubic"),
-                    "How HTTP/3 decides how fast to send. bbr is far faster where packets are lost at random; cubic can be faster for large responses on a local network."),
+                    "How HTTP/3 decides how fast to send. bbr is far faster where packets are lost at random; cubic can"
+                            + " be faster for large responses on a local network."),
             number(
                     "http3.resets-max",
                     "streams",
@@ -196,7 +198,8 @@ final class LimitsSettings {
         int streamWindowBytes = (int) values.number("http3.stream-window-bytes");
         int connectionWindowBytes = (int) values.number("http3.connection-window-bytes");
         if (connectionWindowBytes < streamWindowBytes) {
-            problems.add(ConfigErrors.connectionWindowTooSmall(connectionWindowBytes, streamWindowBytes));
+            problems.add("http3.connection-window-bytes must be at least http3.stream-window-bytes ("
+                    + streamWindowBytes + "), but is " + connectionWindowBytes);
         }
         return new Http3Options(
                 values.isEnabled("http3.enabled"),

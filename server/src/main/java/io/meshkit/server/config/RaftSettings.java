@@ -229,7 +229,8 @@ final class RaftSettings {
     private static boolean isOrdered(ResolvedSettings values, String name, List<String> problems) {
         boolean ordered = duration(values, name + "-min").compareTo(duration(values, name + "-max")) < 0;
         if (!ordered) {
-            problems.add(ConfigErrors.emptyTimeoutRange(name));
+            problems.add("raft." + name + "-min-ms must be less than raft." + name
+                    + "-max-ms, so that randomized timeouts can resolve split votes");
         }
         return ordered;
     }

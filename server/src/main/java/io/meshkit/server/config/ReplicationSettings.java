@@ -35,7 +35,7 @@ final class ReplicationSettings {
             return new ServerConfig.Tls(values.path(CERTIFICATE), values.path(KEY), values.path(CA));
         }
         if (missing.size() < ALL.size()) {
-            problems.add(ConfigErrors.incompleteReplication(missing));
+            problems.add(String.join(" and ", missing) + ": missing; set all replication settings, or none");
         }
         return null;
     }

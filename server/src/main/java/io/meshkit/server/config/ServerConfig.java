@@ -309,7 +309,8 @@ public record ServerConfig(
         try {
             return UUID.fromString(text);
         } catch (IllegalArgumentException e) {
-            problems.add(ConfigErrors.invalidClusterId(text));
+            problems.add(
+                    "cluster.id: '" + text + "' is not a UUID; use the quorum's id, or run uuidgen for a new quorum");
             return new UUID(0, 0);
         }
     }
@@ -321,7 +322,9 @@ public record ServerConfig(
                 .toList();
         origins.stream()
                 .filter(origin -> !ORIGIN.matcher(origin).matches())
-                .forEach(origin -> problems.add(ConfigErrors.invalidOrigin(origin)));
+                .forEach(origin -> problems.add("listen.cors-origins: '" + origin
+                        + "' is not an origin: give only scheme, host and port, without a trailing"
+                        + " slash, as in https://console.example.org:8443, or *"));
         return origins;
     }
 
@@ -352,21 +355,24 @@ public record ServerConfig(
 
     private void check(List<String> problems) {
         if (initialState == InitialState.JOIN && members.size() < 2) {
-            problems.add(ConfigErrors.noMemberToJoin(node));
+            problems.add("members: must list a member of the quorum other than " + node
+                    + ", because node.initial-state is join");
         }
         Set<String> names = new HashSet<>();
         for (Member member : members) {
             if (!NODE_ID.matcher(member.node()).matches()) {
-                problems.add(ConfigErrors.invalidNodeId(member.node()));
+                problems.add("members: '" + member.node()
+                        + "' is not a valid node id: use 1 to 63 letters, digits, dots, underscores or hyphens,"
+                        + " starting with a letter or digit");
             }
             if (!names.add(member.node())) {
-                problems.add(ConfigErrors.duplicateMember(member.node()));
+                problems.add("members: " + member.node() + " is listed twice; remove one");
             }
         }
         if (names.contains(node)) {
             checkPorts(problems);
         } else {
-            problems.add(ConfigErrors.nodeNotListed(node, names));
+            problems.add("node.id: " + node + " is not in members " + names + "; add it there, or correct node.id");
         }
     }
 
@@ -376,12 +382,13 @@ public record ServerConfig(
                 || self.grpcPort() != listen.grpcPort()
                 || self.raftPort() != listen.raftPort()
                 || self.nodePort() != listen.nodePort()) {
-            problems.add(ConfigErrors.portsMismatch(node));
+            problems.add("listen: the ports differ from those of " + node
+                    + " in members; use the same ports in both places");
         }
         Set<Integer> ports =
                 Set.copyOf(List.of(listen.httpsPort(), listen.grpcPort(), listen.raftPort(), listen.nodePort()));
         if (ports.size() < 4) {
-            problems.add(ConfigErrors.duplicatePorts());
+            problems.add("listen: https-port, grpc-port, raft-port and node-port must differ");
         }
     }
 

@@ -116,7 +116,8 @@ final class StorageSettings {
         long cacheBytes = values.number("storage.block-cache-bytes");
         long writeBufferBytes = values.number("storage.write-buffer-bytes-max");
         if (writeBufferBytes > cacheBytes) {
-            problems.add(ConfigErrors.writeBufferTooLarge(writeBufferBytes, cacheBytes));
+            problems.add("storage.write-buffer-bytes-max must be at most storage.block-cache-bytes (" + cacheBytes
+                    + "), but is " + writeBufferBytes);
         }
         return new RocksDbOptions(
                 cacheBytes,

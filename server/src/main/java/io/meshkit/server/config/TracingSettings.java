@@ -40,7 +40,9 @@ final class TracingSettings {
         URI endpoint = parseEndpoint(text);
         if (endpoint == null) {
             // Do not quote the value, which may contain a password.
-            problems.add(ConfigErrors.invalidTracingEndpoint(ENDPOINT));
+            problems.add(ENDPOINT
+                    + ": must be an http or https address without a user name or password, such as"
+                    + " http://localhost:4318");
             return null;
         }
         return new ServerConfig.Traces(endpoint, values.number(SAMPLED));

@@ -42,7 +42,7 @@ public final class YamlSource {
             if (root instanceof MappingNode) {
                 source.walk("", root);
             } else {
-                problems.add(ConfigErrors.notMapping(name));
+                problems.add(name + ": the top level must be a mapping of keys to values");
             }
         }
         return source.values;
@@ -52,7 +52,7 @@ public final class YamlSource {
         try {
             return YamlReader.readNodes(document);
         } catch (ExceededException e) {
-            problems.add(ConfigErrors.yamlLimitExceeded(name, e));
+            problems.add(name + " exceeds a limit of the YAML parser: " + e.getMessage());
             return null;
         } catch (YAMLException e) {
             problems.add(name + ": not YAML: " + YamlErrors.describe(document, e));
@@ -70,7 +70,9 @@ public final class YamlSource {
                 }
             }
             case ScalarNode scalar -> put(key, scalar);
-            default -> problems.add(ConfigErrors.alias(location(node)));
+            default ->
+                problems.add(
+                        location(node) + ": aliases are not supported; replace the YAML alias (*name) with its value");
         }
     }
 
@@ -78,7 +80,7 @@ public final class YamlSource {
         if (tuple.getKeyNode() instanceof ScalarNode name) {
             walk(key.isEmpty() ? name.getValue() : key + "." + name.getValue(), tuple.getValueNode());
         } else {
-            problems.add(ConfigErrors.complexKey(location(tuple.getKeyNode())));
+            problems.add(location(tuple.getKeyNode()) + ": a key must be a plain string");
         }
     }
 
@@ -87,7 +89,7 @@ public final class YamlSource {
             return; // an empty section, or a value left out
         }
         if (values.put(key, new RawSetting(scalar.getValue(), location(scalar))) != null) {
-            problems.add(ConfigErrors.duplicateKey(location(scalar), key));
+            problems.add(location(scalar) + ": " + key + " is given twice; remove one");
         }
     }
 

@@ -12,6 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /** Applies {@link FairShares} to the peers and service records of the {@link Catalog}. Thread-safe. */
 final class CatalogLimit {
+    static final String CATALOG_FULL_HINT =
+            "Remove or shrink some peers or service records, or increase the node's heap.";
 
     private static final Logger LOG = LoggerFactory.getLogger(CatalogLimit.class);
     /** Starts the key of a service record. A peer's key is its id, which cannot contain a space. */
@@ -102,7 +104,7 @@ final class CatalogLimit {
                     describe(leftOutCount()),
                     unloggedEviction.cause(),
                     unloggedEviction.key(),
-                    DiscoveryErrors.CATALOG_FULL_HINT);
+                    CATALOG_FULL_HINT);
             unloggedEviction = null;
         }
     }

@@ -1,5 +1,6 @@
 package io.meshkit.server.discovery;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
@@ -137,18 +138,25 @@ public final class Discovery implements ApplyListener, AutoCloseable {
                 throw new RegistryException(error);
             });
             if (StateMeta.featureLevel(view) < FeatureLevel.OLDEST_SERVED) {
-                throw DiscoveryErrors.levelNotServed();
+                throw RegistryException.of(
+                        ErrorCode.NO_QUORUM,
+                        "the quorum has not reached feature level " + FeatureLevel.OLDEST_SERVED + " yet",
+                        "To see what it waits for, run: omnirelay quorum status");
             }
             RegionRow region = RegionStates.row(view);
             // Services and shards are replicated only with peers. Clusters always are, but an outdated cluster state is
             // no reason to withhold peers that no other region has.
             boolean peersReplicated = PeerKind.PEER.isReplicatedByDefault(region.getScope());
             if (peersReplicated && region.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
-                throw DiscoveryErrors.regionStillCopying();
+                throw RegistryException.precondition(
+                        "this region cannot serve discovery, because it is still copying the primary's records",
+                        "Retry later or in another region. For details, run: omnirelay mesh replication status");
             }
             if (peersReplicated && region.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
                 diverged = true;
-                throw DiscoveryErrors.regionDiverged();
+                throw RegistryException.precondition(
+                        "this region cannot serve discovery, because its records have diverged from the primary's",
+                        "Retry in another region. For details, run: omnirelay mesh replication status");
             }
             Set<String> changedServices = catalog.update(view, pendingChanges);
             diverged = false;

@@ -1,5 +1,6 @@
 package io.meshkit.server.discovery;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.kernel.RecordRef;
@@ -71,6 +72,7 @@ public final class PrometheusTargets {
 
     private static final long EXCESS_BYTES_MAX = 256 << 20;
     private static final Pattern INVALID_IN_LABEL_NAME = Pattern.compile("[^A-Za-z0-9_]");
+    private static final String FEWER_SERVICES_HINT = "Request fewer services at a time, with service=NAME.";
 
     private final Discovery discovery;
     private final Catalog catalog;
@@ -109,7 +111,9 @@ public final class PrometheusTargets {
         Check check = new Check();
         for (String parameter : query.isEmpty() ? new String[0] : query.split("&", -1)) {
             if (!parameter.startsWith(PARAMETER)) {
-                throw DiscoveryErrors.unknownParameter(parameter);
+                throw RegistryException.invalid(
+                        "unknown query parameter: " + Check.quote(parameter),
+                        "Use service=NAME once for each service, or omit it to get all services.");
             }
             String name = decode(parameter.substring(PARAMETER.length()));
             ServiceNames.check("service", name, check);
@@ -125,7 +129,11 @@ public final class PrometheusTargets {
         try {
             return URLDecoder.decode(value, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw DiscoveryErrors.malformedServiceName(value, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "malformed service name: " + Check.quote(value),
+                    "URL-encode the name, and write % as %25.",
+                    e);
         }
     }
 
@@ -148,7 +156,7 @@ public final class PrometheusTargets {
                 .toList();
         try (StoreSnapshot view = discovery.snapshot()) {
             PeerLabels peerLabels = new PeerLabels(view, grants, nowMs);
-            ChargedBody body = new ChargedBody(DiscoveryErrors.FEWER_SERVICES_HINT);
+            ChargedBody body = new ChargedBody(FEWER_SERVICES_HINT);
             body.append("[");
             String separator = "";
             for (ResolvedService service : visibleServices) {
@@ -198,7 +206,11 @@ public final class PrometheusTargets {
             serviceExcessBytes += excess;
             excessBytes += excess;
             if (excessBytes > EXCESS_BYTES_MAX) {
-                throw DiscoveryErrors.peersTooLarge(EXCESS_BYTES_MAX);
+                throw RegistryException.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "cannot list the Prometheus targets: the peer records of the requested services exceed "
+                                + (EXCESS_BYTES_MAX >> 20) + " MiB in total",
+                        FEWER_SERVICES_HINT);
             }
             return grants.checkAccess(READ_PEER, ref, peer, nowMs) == null
                     ? labels("peer", peer.getMeta().getLabelsMap())

@@ -4,6 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.leases.HoldTexts;
@@ -92,7 +93,7 @@ public record ServiceStatuses(
         if (matchingStatuses.isEmpty() && !name.isEmpty()) {
             throw catalog.limit()
                     .describeLeftOut(List.of(name))
-                    .map(DiscoveryErrors::catalogFull)
+                    .map(ServiceStatuses::catalogFull)
                     .orElseGet(() -> new RegistryException(ServiceNames.notFound(name)));
         }
         return GetServiceStatusResponse.newBuilder()
@@ -168,7 +169,7 @@ public record ServiceStatuses(
     private ServiceFinding limitFinding(String message) {
         return ServiceFindings.createFinding(
                 ServiceFindingKind.SERVICE_FINDING_KIND_REFUSED,
-                "on " + node + ", " + message + ". " + DiscoveryErrors.CATALOG_FULL_HINT);
+                "on " + node + ", " + message + ". " + CatalogLimit.CATALOG_FULL_HINT);
     }
 
     private ServiceFinding rejectionFinding(TreeMap<String, String> reasons) {
@@ -176,5 +177,9 @@ public record ServiceStatuses(
                 ServiceFindingKind.SERVICE_FINDING_KIND_REFUSED,
                 "refused on " + node + " by " + ServiceFindings.abbreviate(reasons.keySet()) + ": "
                         + reasons.firstEntry().getValue());
+    }
+
+    private static RegistryException catalogFull(String message) {
+        return RegistryException.of(ErrorCode.LIMIT_EXCEEDED, message, CatalogLimit.CATALOG_FULL_HINT);
     }
 }

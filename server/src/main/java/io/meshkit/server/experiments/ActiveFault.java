@@ -5,6 +5,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ChaosStatus;
 import io.meshkit.v1.Experiment;
 import io.meshkit.v1.ExperimentPlan;
@@ -154,7 +156,13 @@ public final class ActiveFault implements ServerInterceptor {
             NegotiatedTransport transport = call.getAttributes().get(NegotiatedTransport.KEY);
             if ((transport != null && refuses(transport.transportName())) || !applyToCall()) {
                 return Errors.refuse(
-                        call, ExperimentErrors.injectedFault(fault.experiment().getNumber()));
+                        call,
+                        RegistryException.of(
+                                ErrorCode.NO_LEADER,
+                                "the call was deliberately refused by chaos experiment "
+                                        + fault.experiment().getNumber(),
+                                "Retry on another node. To see when the experiment ends, run: omnirelay mesh"
+                                        + " experiments status"));
             }
         }
         return next.startCall(call, headers);

@@ -2,6 +2,7 @@ package io.meshkit.server.experiments;
 
 import static io.meshkit.domain.experiments.ExperimentKind.EXPERIMENT;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.experiments.ExperimentHandlers;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.raft.NodeId;
@@ -41,16 +42,25 @@ public record ExperimentGate(SteadyState steadyState) {
         }
         ExperimentPlan plan = request.getPlan();
         steadyState.blastRadiusProblem(plan).ifPresent(problem -> {
-            throw ExperimentErrors.invalidTargets(problem);
+            throw RegistryException.precondition(
+                    problem,
+                    "Target only voting members, and fewer than half of them. This needs a quorum of at least three"
+                            + " voting members.");
         });
         String leader = steadyState.replica().leader().map(NodeId::value).orElse("");
         String healthProblem = steadyState.checkAll().problem();
         if (healthProblem != null) {
-            throw ExperimentErrors.notSteady(healthProblem);
+            throw RegistryException.precondition(
+                    "cannot start an experiment now: " + healthProblem,
+                    "Retry when every member votes, is ready, has chaos.enabled set and enough disk space, and has"
+                            + " neither an active fault nor a failing health probe with the tag 'steady'. To check the"
+                            + " members, run: omnirelay doctor");
         }
         if (plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_TRANSFER
                 && !plan.getNodesList().equals(List.of(leader))) {
-            throw ExperimentErrors.targetNotLeader(leader);
+            throw RegistryException.precondition(
+                    "the experiment must target the leader, because only the leader can transfer leadership",
+                    "Specify " + leader + " as the experiment's only target.");
         }
     }
 

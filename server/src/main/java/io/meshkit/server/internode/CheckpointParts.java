@@ -2,6 +2,7 @@ package io.meshkit.server.internode;
 
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.CheckpointPart;
 import io.omnirelay.transport.Errors;
@@ -44,10 +45,14 @@ final class CheckpointParts implements Iterator<CheckpointPart>, AutoCloseable {
         } catch (StatusException e) {
             throw Errors.of(e);
         } catch (TimeoutException e) {
-            throw InternodeErrors.checkpointStalled(partTimeoutMs);
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "the checkpoint transfer timed out: no data was received for " + partTimeoutMs / 1_000 + " s",
+                    "Check the network, and the disk of the sending member.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw InternodeErrors.shuttingDown();
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED, "this node is shutting down", "Retry on another node.");
         }
     }
 

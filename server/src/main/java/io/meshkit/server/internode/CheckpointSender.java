@@ -3,6 +3,7 @@ package io.meshkit.server.internode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.CheckpointPart;
@@ -71,7 +72,9 @@ final class CheckpointSender {
     void send(int receiverFeatureLevel, ServerCallStreamObserver<CheckpointPart> observer) {
         int level = replica.featureLevel();
         if (FeatureLevel.ofMember(receiverFeatureLevel) < level) {
-            observer.onError(Errors.toGrpc(InternodeErrors.receiverTooOld(level)));
+            observer.onError(Errors.toGrpc(RegistryException.precondition(
+                    "the quorum has reached feature level " + level + ", which this member's version does not support",
+                    "Upgrade this member to the version of the others.")));
             return;
         }
         Transfer transfer = new Transfer(observer);
@@ -82,7 +85,10 @@ final class CheckpointSender {
 
     private void run(Transfer transfer) {
         if (!transferPermit.tryAcquire()) {
-            transfer.observer.onError(Errors.toGrpc(InternodeErrors.senderBusy()));
+            transfer.observer.onError(Errors.toGrpc(RegistryException.of(
+                    ErrorCode.OVERLOADED,
+                    "the node sends one checkpoint (a copy of its data) at a time, and another member is fetching one",
+                    "Retry when that transfer has finished.")));
             return;
         }
         try {
@@ -213,7 +219,14 @@ final class CheckpointSender {
             return registryException;
         }
         return CorruptionException.findIn(cause).isPresent()
-                ? InternodeErrors.senderCorrupted()
-                : InternodeErrors.checkpointNotSent(cause);
+                ? RegistryException.of(
+                        ErrorCode.CORRUPTION,
+                        "the sending member's store is corrupted",
+                        "Fetch the checkpoint from another member.")
+                : RegistryException.of(
+                        ErrorCode.INTERNAL,
+                        "the checkpoint (a copy of the data for a member that is catching up) could not be sent",
+                        "See the log of the sending member.",
+                        cause);
     }
 }

@@ -5,6 +5,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.CurrentTermRequest;
 import io.meshkit.internal.v1.NodeServiceGrpc;
@@ -97,7 +98,12 @@ public final class MemberChannels implements AutoCloseable {
      * @throws RegistryException NO_LEADER if the member's address is not known; nothing was sent
      */
     ManagedChannel channelTo(NodeId member) {
-        String address = directory.nodeAddress(member).orElseThrow(() -> InternodeErrors.addressUnknown(member));
+        String address = directory
+                .nodeAddress(member)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NO_LEADER,
+                        "the address of member " + member + " is not known to this node",
+                        "Retry in a moment."));
         Link link = links.compute(member, (node, existingLink) -> {
             if (existingLink != null && existingLink.address().equals(address)) {
                 return existingLink;

@@ -167,7 +167,7 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
             LOG.warn(
                     "Refusing {}, a member of the former quorum from before the disaster recovery. {}",
                     nodeName(certificate),
-                    InternodeErrors.formerMemberHint(nodeName(certificate)));
+                    formerMemberHint(nodeName(certificate)));
         }
         return certificateStatus;
     }
@@ -203,5 +203,10 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
                     ? CertificateStatus.REMOVED
                     : CertificateStatus.GOOD;
         }
+    }
+
+    static String formerMemberHint(String node) {
+        return "Stop " + node + ", and replace its directory with the one that omnirelay quorum recover wrote for it."
+                + " If it is not part of the recovered quorum, leave it stopped.";
     }
 }

@@ -80,7 +80,12 @@ final class NodeGate implements ServerInterceptor {
             return Errors.refuse(
                     call,
                     caller.isEmpty()
-                            ? InternodeErrors.invalidNodeCertificate()
+                            ? RegistryException.of(
+                                    ErrorCode.NO_LEADER,
+                                    "a call between members was refused, because the calling node has no valid member"
+                                            + " certificate",
+                                    "Check that the calling node's tls.raft.certificate is for this quorum and has not"
+                                            + " expired.")
                             : refusalOf(caller.get(), certificate.get()));
         }
         Context context = Context.current().withValues(CALLER, caller.get(), CERTIFICATE, certificate.get());
@@ -97,7 +102,7 @@ final class NodeGate implements ServerInterceptor {
      */
     private RegistryException formerMemberError(String method, X509Certificate certificate) {
         ErrorCode code = method.equals(GREET_METHOD) ? ErrorCode.FORBIDDEN : ErrorCode.NO_LEADER;
-        return InternodeErrors.formerMember(code, revocationCheck.nodeName(certificate));
+        return formerMember(code, revocationCheck.nodeName(certificate));
     }
 
     /** Re-authorizes each part of a checkpoint, because a transfer takes minutes. */
@@ -122,8 +127,14 @@ final class NodeGate implements ServerInterceptor {
 
     private RegistryException refusalOf(NodeId caller, X509Certificate certificate) {
         return revocationCheck.statusOf(certificate) == CertificateStatus.REVOKED
-                ? InternodeErrors.certificateRevoked(caller)
-                : InternodeErrors.notMember(caller);
+                ? RegistryException.of(
+                        ErrorCode.NO_LEADER,
+                        caller + " may not call the other members, because its certificate was revoked",
+                        "Use another node, and replace " + caller + " with a new member.")
+                : RegistryException.of(
+                        ErrorCode.NO_LEADER,
+                        caller + " is not a member of this quorum, so its call to a member was refused",
+                        "Use another node. To add a new node, run: omnirelay quorum members add NODE --host HOST");
     }
 
     private boolean isAllowed(NodeId caller, X509Certificate certificate, String method) {
@@ -147,5 +158,12 @@ final class NodeGate implements ServerInterceptor {
                     .filter(record -> record.getState() == State.JOINING || record.getState() == State.MEMBER)
                     .isPresent();
         }
+    }
+
+    private static RegistryException formerMember(ErrorCode code, String node) {
+        return RegistryException.of(
+                code,
+                node + " is a member of the former quorum, because its certificate predates a disaster recovery",
+                MemberRevocationCheck.formerMemberHint(node));
     }
 }

@@ -6,6 +6,8 @@ import static io.meshkit.server.internode.UnaryCalls.respondAsync;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.internal.v1.CheckpointPart;
 import io.meshkit.internal.v1.CurrentTermRequest;
@@ -104,17 +106,24 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         Deadline deadline = Deadline.ofCall(timeoutMs);
         if (Context.current().isCancelled() || deadline.passed()) {
             // The follower has abandoned the call and may have reported a failure to its client, so do not propose.
-            throw InternodeErrors.forwardedCallEnded(replica);
+            throw notProposed(
+                    replica, "the forwarded request was cancelled or timed out before the leader could process it");
         }
         if (!replica.isLeader() || replica.currentTerm() != term) {
-            throw InternodeErrors.notLeaderInTerm(replica, term);
+            throw notProposed(replica, replica.self() + " is not the leader in term " + term);
         }
         // This leader's disk has stalled, and the other members can serve without it.
         if (replica.diskStatus().refusesCalls()) {
-            throw InternodeErrors.leaderDiskStalled(replica);
+            throw notProposed(
+                    replica,
+                    DiskReports.describe(replica.self(), replica.diskStatus().ownReport()));
         }
         if (!isForwardable(command)) {
-            throw InternodeErrors.notForwardable();
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "a member forwarded an internal command that only the leader may propose",
+                    "Check that all members run compatible versions, and that no other process uses a member's"
+                            + " certificate.");
         }
         return log.propose(command, deadline.remainingMs(), lingerMs);
     }
@@ -184,5 +193,11 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     public void transferLeadership(
             TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> observer) {
         respond(observer, () -> leadershipTransfer.transferAsLeader(request, Deadline.ofCall(TIMEOUT_MS)));
+    }
+
+    private static RegistryException notProposed(Replica replica, String message) {
+        return new RegistryException(RegistryException.detail(ErrorCode.NO_LEADER, message, "Retry in a moment.")
+                .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
+                .build());
     }
 }

@@ -62,13 +62,19 @@ final class UnaryCalls {
         RegistryException error = Errors.of(failure);
         if (error.getCause() instanceof IOException cause
                 && error.detail().getHint().isEmpty()) {
-            return InternodeErrors.memberDisconnected(member, error.detail(), cause);
+            return error.detail().toBuilder()
+                    .setMessage("the connection to member " + member + " failed: " + cause)
+                    .setHint(Waits.RETRY_HINT)
+                    .build();
         }
         if (error.code() != ErrorCode.DEADLINE_EXCEEDED
                 || !error.detail().getHint().isEmpty()) {
             return error.detail();
         }
-        return InternodeErrors.memberTimedOut(member, error.detail());
+        return error.detail().toBuilder()
+                .setMessage("member " + member + " did not answer in time")
+                .setHint(Waits.RETRY_HINT)
+                .build();
     }
 
     /** Sends the response that the handler returns, or the error that it throws. */

@@ -42,32 +42,46 @@ final class JwtClaims {
     record ValidatedClaims(Caller caller, long notBeforeMs, long expiresAtMs) {
         void requireValidAt(long nowMs, long skewMs) throws RefusedException {
             if (nowMs >= expiresAtMs + skewMs) {
-                throw JwtErrors.expired();
+                throw new RefusedException("the JWT has expired", "Get a new token from the issuer.");
             }
             if (nowMs < notBeforeMs - skewMs) {
-                throw JwtErrors.notYetValid();
+                throw new RefusedException(
+                        "the JWT is not valid yet",
+                        "Wait until the time in its nbf claim, or check the clocks of the issuer and the registry.");
             }
         }
     }
 
     ValidatedClaims validate(JWTClaimsSet claims) throws RefusedException {
         if (!rules.issuer().equals(claims.getIssuer())) {
-            throw JwtErrors.wrongIssuer();
+            throw new RefusedException(
+                    "the JWT is from another issuer",
+                    "Get a token whose iss claim matches the registry's authentication.jwt.issuer.");
         }
         if (!claims.getAudience().contains(rules.audience())) {
-            throw JwtErrors.wrongAudience();
+            throw new RefusedException(
+                    "the JWT is for another audience",
+                    "Get a token whose aud claim contains the registry's authentication.jwt.audience, which defaults to"
+                            + " its cluster.id.");
         }
         Date expiry = claims.getExpirationTime();
         if (expiry == null || expiry.getTime() <= 0) {
-            throw JwtErrors.noExpiry();
+            throw new RefusedException("the JWT has no expiration time", "Configure the issuer to set the exp claim.");
         }
         // The configured prefix keeps JWT principals and groups apart from those of other authentication methods.
         String principal = rules.prefix() + stringOrEmpty(claims.getClaim(rules.principalClaim()));
         if (claims.getClaim(rules.principalClaim()) == null) {
-            throw JwtErrors.missingPrincipal(rules);
+            throw new RefusedException(
+                    "the JWT has no claim " + rules.principalClaim(),
+                    "Get a token with that claim, which the registry uses as the principal name, or change"
+                            + " authentication.jwt.principal-claim.");
         }
         if (principal.equals(rules.prefix()) || !AccessChecks.isPrincipal(principal)) {
-            throw JwtErrors.invalidPrincipal(rules);
+            throw new RefusedException(
+                    "the JWT's claim " + rules.principalClaim() + " is not a valid principal name",
+                    "The claim must have 1 to " + (256 - rules.prefix().length())
+                            + " characters (letters, digits and . _ @ : / + = -). To use another claim, change"
+                            + " authentication.jwt.principal-claim.");
         }
         Credential credential = Credential.newBuilder()
                 .setMethod(METHOD)
@@ -98,7 +112,9 @@ final class JwtClaims {
                 .filter(AccessChecks::isGroup)
                 .forEach(groups::add);
         if (groups.size() > DomainLimits.GROUPS_MAX) {
-            throw JwtErrors.tooManyGroups(groups.size());
+            throw new RefusedException(
+                    "the JWT lists " + groups.size() + " groups, but the limit is " + DomainLimits.GROUPS_MAX,
+                    "Configure the issuer to send only the groups that this registry uses.");
         }
         return List.copyOf(groups);
     }
@@ -117,7 +133,9 @@ final class JwtClaims {
             widest = scope.getNumber() > widest.getNumber() ? scope : widest;
         }
         if (!registryScopes.isEmpty() && widest == Scope.SCOPE_UNSPECIFIED) {
-            throw JwtErrors.unknownScopes();
+            throw new RefusedException(
+                    "all mesh.* scopes in the JWT are unknown",
+                    "Use mesh.observe, mesh.read, mesh.operate or mesh.admin, or omit the mesh.* scopes.");
         }
         return widest;
     }

@@ -7,12 +7,14 @@ import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
 import com.nimbusds.jose.jwk.AsymmetricJWK;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jwt.EncryptedJWT;
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.server.access.AuthenticationProvider;
+import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.server.access.PresentedCredentials;
 import io.meshkit.server.config.JwtRules;
 import io.omnirelay.internal.secrets.Sha256;
@@ -62,12 +64,17 @@ public final class JwtProvider implements AuthenticationProvider {
         }
         JwtRules rules = rulesSupplier.get();
         if (text.length() > rules.tokenBytesMax()) {
-            throw JwtErrors.tooLarge(rules);
+            throw new RefusedException(
+                    "the JWT has more than " + rules.tokenBytesMax() + " bytes",
+                    "Configure the issuer to include fewer claims, or raise authentication.jwt.token-bytes-max.");
         }
         List<JWK> currentKeys = keys.current();
         if (currentKeys.isEmpty()) {
             keys.requestFetch();
-            throw JwtErrors.keysUnavailable();
+            throw new RefusedException(
+                    "this node has no current public keys of the JWT issuer",
+                    "Retry in a few seconds. If the error persists, check the node's log for failures to fetch the"
+                            + " keys.");
         }
         TokenCache tokenCache = currentCache(rules, currentKeys);
         ByteString hash = ByteString.copyFrom(Sha256.hash(text));
@@ -104,11 +111,15 @@ public final class JwtProvider implements AuthenticationProvider {
         JWSHeader header = jwt.getHeader();
         // Accept only the signature algorithms that the configuration allows.
         if (!rules.algorithms().contains(header.getAlgorithm())) {
-            throw JwtErrors.algorithmNotAllowed(rules);
+            throw new RefusedException(
+                    "the JWT's signature algorithm is not allowed",
+                    "Configure the issuer to sign with one of " + rules.algorithmNames()
+                            + ", or change the registry's authentication.jwt.algorithms.");
         }
         if (header.getType() != null
                 && !TYPES.contains(header.getType().getType().toLowerCase(Locale.ROOT))) {
-            throw JwtErrors.wrongType();
+            throw new RefusedException(
+                    "the JWT's type (typ header) is not accepted for authentication", "Send an access token.");
         }
         JWKMatcher matcher = JWKMatcher.forJWSHeader(header);
         boolean hasMatchingKey = false;
@@ -122,9 +133,13 @@ public final class JwtProvider implements AuthenticationProvider {
         }
         if (!hasMatchingKey) {
             keys.requestFetch();
-            throw JwtErrors.unknownKey();
+            throw new RefusedException(
+                    "the JWT is signed by a key that is not in the issuer's key set",
+                    "If the issuer has just rotated its keys, retry in a few seconds. Otherwise get a new token, and"
+                            + " check that the registry's authentication.jwt.jwks-url or jwks-file has that issuer's"
+                            + " keys.");
         }
-        throw JwtErrors.invalidSignature();
+        throw new RefusedException("the JWT's signature is not valid", "Get a new token from the issuer.");
     }
 
     private static SignedJWT parseSigned(String text) throws RefusedException {
@@ -133,12 +148,14 @@ public final class JwtProvider implements AuthenticationProvider {
             jwt = JWTParser.parse(text);
         } catch (ParseException | RuntimeException e) {
             // Drop the library's exception, because its message may quote the token.
-            throw JwtErrors.malformed();
+            throw malformed();
         }
         if (jwt instanceof SignedJWT signed) {
             return signed;
         }
-        throw JwtErrors.notSigned(jwt);
+        throw new RefusedException(
+                jwt instanceof EncryptedJWT ? "the JWT is encrypted" : "the JWT is not signed",
+                "Send a signed, unencrypted JWT.");
     }
 
     private static JWTClaimsSet claimsOf(SignedJWT jwt) throws RefusedException {
@@ -146,10 +163,10 @@ public final class JwtProvider implements AuthenticationProvider {
         try {
             claims = jwt.getJWTClaimsSet();
         } catch (ParseException e) {
-            throw JwtErrors.malformed();
+            throw malformed();
         }
         if (claims == null) {
-            throw JwtErrors.malformed();
+            throw malformed();
         }
         return claims;
     }
@@ -160,5 +177,9 @@ public final class JwtProvider implements AuthenticationProvider {
         } catch (JOSEException | RuntimeException e) {
             return false;
         }
+    }
+
+    private static RefusedException malformed() {
+        return new RefusedException("the bearer token is not a well-formed JWT", "Send the issuer's token unchanged.");
     }
 }

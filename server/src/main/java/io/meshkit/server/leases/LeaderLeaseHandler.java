@@ -68,7 +68,7 @@ public final class LeaderLeaseHandler {
         LeaseCounts counts = lessor.counts();
         // The term is -1 if this node tracks no leases, because it is not the leader.
         if (counts.term() < 0) {
-            throw LeaseErrors.notManagingLeases();
+            throw Lessor.notManagingLeases();
         }
         // Suspect leases are past their TTL and in their grace period. Held leases are held back by the guard.
         GetLeaseSummaryResponse.Builder summary = GetLeaseSummaryResponse.newBuilder()

@@ -177,7 +177,12 @@ public final class LeaseRpcHandlers {
     private Message releaseExpiryGuard(ReleaseExpiryGuardRequest request, Principal principal, Deadline deadline) {
         int max = DomainLimits.REASON_BYTES_MAX / 2;
         if (request.getReason().isBlank() || request.getReason().length() > max) {
-            throw LeaseErrors.invalidReleaseReason(request.getReason(), max);
+            throw RegistryException.invalidField(
+                    "reason",
+                    request.getReason().isBlank()
+                            ? "releasing the mass-expiry guard requires a reason"
+                            : "the reason has " + request.getReason().length() + " characters, but the limit is " + max,
+                    "Give a short reason for letting the peers expire.");
         }
         ReleaseExpiryGuardRequest attributedRequest = ReleaseExpiryGuardRequest.newBuilder()
                 .setReason(request.getReason() + " (" + principal.name() + ")")
@@ -203,11 +208,17 @@ public final class LeaseRpcHandlers {
 
     private static void checkIds(List<Long> ids) {
         if (ids.isEmpty() || ids.size() > DomainLimits.LEASES_PER_CALL_MAX) {
-            throw LeaseErrors.invalidIdCount(ids.size());
+            throw RegistryException.invalidField(
+                    "ids",
+                    "the request has " + ids.size() + " lease ids",
+                    "Specify 1 to " + DomainLimits.LEASES_PER_CALL_MAX + " lease ids per call.");
         }
         for (long id : ids) {
             if (id <= 0) {
-                throw LeaseErrors.invalidId(id);
+                throw RegistryException.invalidField(
+                        "ids",
+                        id + " is not a valid lease id",
+                        "Use the lease id that the registration or the election campaign returned.");
             }
         }
     }

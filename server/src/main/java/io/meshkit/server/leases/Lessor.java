@@ -1,5 +1,6 @@
 package io.meshkit.server.leases;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
@@ -232,7 +233,7 @@ public final class Lessor implements ApplyListener {
             List<CompletableFuture<Boolean>> renewals;
             synchronized (this) {
                 if (loadedTerm != term || proposer.log().term() != term) {
-                    throw LeaseErrors.notManagingLeases();
+                    throw notManagingLeases();
                 }
                 List<HeldLease> leases = trackedLeases.find(ids);
                 pendingProposals = HeldLeases.pendingProposals(leases);
@@ -244,7 +245,7 @@ public final class Lessor implements ApplyListener {
             }
             for (CompletableFuture<Boolean> renewal : renewals) {
                 if (!Waits.await(renewal, deadline)) {
-                    throw LeaseErrors.notManagingLeases();
+                    throw notManagingLeases();
                 }
             }
             for (CompletableFuture<Boolean> proposal : pendingProposals) {
@@ -421,8 +422,15 @@ public final class Lessor implements ApplyListener {
 
     private synchronized long requireLoadedTerm() {
         if (loadedTerm == NO_TERM) {
-            throw LeaseErrors.notManagingLeases();
+            throw notManagingLeases();
         }
         return loadedTerm;
+    }
+
+    static RegistryException notManagingLeases() {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                "leases are temporarily unavailable on this node while the leadership changes",
+                "Retry in a moment.");
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.server.members;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -89,13 +90,21 @@ public final class AutomaticUpgrade implements AutoCloseable {
                 return;
             }
             if (StateMeta.checkNotRestoring(view).isPresent()) {
-                report(MemberErrors.restoreBlocksUpgrade(level));
+                report(RegistryException.of(
+                        ErrorCode.NO_QUORUM,
+                        levelNotServed(level) + "a restore is unfinished",
+                        "Start the members with their former version and finish the restore, or create a new"
+                                + " quorum from the backup with: omnirelay quorum recover --help"));
                 return;
             }
         }
         Upgrades.Support support = upgrades.askMembers(FeatureLevel.OLDEST_SERVED);
         if (!support.problems().isEmpty()) {
-            report(MemberErrors.membersBlockUpgrade(level, support.problems()));
+            report(RegistryException.of(
+                    ErrorCode.NO_QUORUM,
+                    levelNotServed(level) + String.join("; ", support.problems()),
+                    "Upgrade or start those members, or remove them from the quorum. It then raises its level"
+                            + " by itself."));
             return;
         }
         obstacle = Optional.empty();
@@ -132,5 +141,10 @@ public final class AutomaticUpgrade implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
+    }
+
+    private static String levelNotServed(int level) {
+        return "the quorum is at feature level " + level + ", and this version serves it only at level "
+                + FeatureLevel.OLDEST_SERVED + " or higher. It cannot raise its level, because ";
     }
 }

@@ -5,7 +5,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.omnirelay.transport.Errors;
@@ -46,6 +48,13 @@ public record LevelGate(AutomaticUpgrade upgrade, Runnable requireStarted) imple
         } catch (RegistryException e) {
             return e;
         }
-        return upgrade.obstacle().orElseGet(MemberErrors::raisingLevel);
+        return upgrade.obstacle().orElseGet(LevelGate::raisingLevel);
+    }
+
+    private static RegistryException raisingLevel() {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "the quorum is starting, and has not reached feature level " + FeatureLevel.OLDEST_SERVED + " yet",
+                "Retry in a moment. If this persists, run: omnirelay quorum status");
     }
 }

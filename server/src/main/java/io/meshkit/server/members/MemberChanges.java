@@ -119,7 +119,11 @@ public final class MemberChanges {
                     remove(requester, leavingNode, request.getReplace().getForce());
                 });
             }
-            case CHANGE_NOT_SET -> throw MemberErrors.unknownChange();
+            case CHANGE_NOT_SET ->
+                throw RegistryException.invalidField(
+                        "change",
+                        "the leader's version does not support this kind of membership change",
+                        "Upgrade all members.");
         };
     }
 
@@ -135,7 +139,11 @@ public final class MemberChanges {
         CompletableFuture<Void> completion = new CompletableFuture<>();
         synchronized (this) {
             if (changeInProgress != null && !changeInProgress.isDone()) {
-                throw MemberErrors.changeInProgress(latestChange);
+                throw RegistryException.precondition(
+                        "a membership change is in progress: " + latestChange.getKind() + " " + latestChange.getNode()
+                                + ", " + latestChange.getPhase(),
+                        "Wait for it to finish, then retry. If a joining node cannot catch up, stop that node. To see"
+                                + " the progress, run: omnirelay quorum members list");
             }
             changeInProgress = completion;
             latestChange = QuorumChange.newBuilder()
@@ -210,12 +218,20 @@ public final class MemberChanges {
             response =
                     Waits.await(calls.members(joiningMember.id(), PROBE_TIMEOUT_MS), Deadline.inMs(PROBE_TIMEOUT_MS));
         } catch (RegistryException e) {
-            throw MemberErrors.unreachable(joiningMember);
+            throw RegistryException.precondition(
+                    joiningMember.id() + " does not answer at "
+                            + joiningMember.addresses().node(),
+                    "Retry if the node is still starting. If it is running, check the address and the firewall. It must"
+                            + " be started with node.initial-state: join and a member certificate of this quorum for"
+                            + " its node id.");
         }
         int supportedLevel = FeatureLevel.ofMember(response.getFeatureLevelMax());
         int level = replica.featureLevel();
         if (supportedLevel < level) {
-            throw MemberErrors.versionTooOld(joiningMember.id(), supportedLevel, level);
+            throw RegistryException.precondition(
+                    joiningMember.id() + " supports only feature level " + supportedLevel
+                            + ", but the quorum is at level " + level,
+                    "Upgrade it to the version of the other members.");
         }
     }
 
@@ -239,7 +255,10 @@ public final class MemberChanges {
 
     private static void requireSameAddress(Member existingMember, Member joiningMember) {
         if (!existingMember.address().equals(joiningMember.address())) {
-            throw MemberErrors.alreadyMember(existingMember);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    existingMember.id() + " is already a member, at " + existingMember.address(),
+                    "Give the new node a different id.");
         }
     }
 
@@ -247,10 +266,17 @@ public final class MemberChanges {
         Optional<QuorumMemberRecord> formerRecord =
                 memberRecords.find(id).filter(record -> record.getState() != State.JOINING);
         if (formerRecord.isPresent() && formerRecord.get().getState() == State.MEMBER) {
-            throw MemberErrors.beingRepaired(id);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    id + " is already a member, and is being repaired",
+                    "Do not add it again: it rejoins automatically once it is running. Its log shows what it is waiting"
+                            + " for.");
         }
         if (formerRecord.isPresent()) {
-            throw MemberErrors.idUsedBefore(id);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    id + " was a member of the quorum before, and node ids cannot be reused",
+                    MemberErrors.NEW_ID_HINT);
         }
     }
 
@@ -332,9 +358,15 @@ public final class MemberChanges {
 
     private Member requireRemovable(NodeId leavingNode) {
         Roster roster = Roster.of(replica);
-        Member member = roster.find(leavingNode).orElseThrow(() -> MemberErrors.notMember(leavingNode, roster));
+        Member member = roster.find(leavingNode)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        leavingNode + " is not a member of the quorum",
+                        "Specify one of " + roster.ids() + "."));
         if (leavingNode.equals(replica.self())) {
-            throw MemberErrors.removingLeader(leavingNode);
+            throw RegistryException.precondition(
+                    "cannot remove " + leavingNode + " while it is the leader",
+                    "Transfer leadership first: omnirelay quorum transfer-leadership");
         }
         if (member.role() == Member.Role.VOTER) {
             requireMajorityWithout(leavingNode, roster.permanentMembers());
@@ -360,7 +392,11 @@ public final class MemberChanges {
             }
         }
         if (remainingVoters.size() - unreachable.size() < remainingVoters.size() / 2 + 1) {
-            throw MemberErrors.noMajorityWithout(leavingNode, unreachable, remainingVoters);
+            throw RegistryException.precondition(
+                    "cannot remove " + leavingNode
+                            + ", because the quorum would have no majority: of the remaining members " + remainingVoters
+                            + ", " + unreachable + " do not answer or are being repaired",
+                    "Start the unavailable members, or remove them first, one at a time.");
         }
     }
 

@@ -16,6 +16,7 @@ import io.meshkit.raft.identity.LostData;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.QuorumMember;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,8 @@ public final class MemberRejoin implements AutoCloseable {
 
     /** Failures are normal at first, while connections are made and ports are opened. */
     private static final long QUIET_PERIOD_MS = 5_000;
+
+    private static final String STATUS_HINT = "To check the members, run: omnirelay quorum status";
 
     private final MemberDirectory memberDirectory;
     private final MemberCalls calls;
@@ -103,7 +106,10 @@ public final class MemberRejoin implements AutoCloseable {
                 LostData.reset(config, removalIndex);
             }
         } catch (IOException e) {
-            throw MemberErrors.dataDirectoryUnusable(e);
+            throw new StartupException(
+                    "the data directory cannot be used: " + FileErrors.describe(e),
+                    "Check the disk and the directory's owner, and start the node again.",
+                    e);
         }
     }
 
@@ -172,7 +178,7 @@ public final class MemberRejoin implements AutoCloseable {
             logWaiting(reason);
             onWaiting.accept(reason);
         } while (pause());
-        throw MemberErrors.rejoinInterrupted();
+        throw new StartupException("interrupted while waiting for the other members", "Start the node again.");
     }
 
     /** Logs a new reason at once, and repeats an unchanged one at intervals. */
@@ -227,7 +233,9 @@ public final class MemberRejoin implements AutoCloseable {
                 }
             }
         }
-        throw failures.isEmpty() ? MemberErrors.othersHaveNoLeader() : MemberErrors.othersUnreachable(failures);
+        throw failures.isEmpty()
+                ? RegistryException.of(ErrorCode.NO_LEADER, "the other members answer, but have no leader", STATUS_HINT)
+                : othersUnreachable(failures);
     }
 
     /** Called after the replica has started. If this member is rejoining, requests readmission until that succeeds. */
@@ -272,5 +280,16 @@ public final class MemberRejoin implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+    }
+
+    /** The advice is part of the message, because only the message is logged. */
+    private static RegistryException othersUnreachable(List<String> failures) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                String.join(", and ", failures)
+                        + ". Start the members that are down, or check the network. If omnirelay quorum status shows"
+                        + " that they are ready, check this node's certificate. If they have lost their data too, see"
+                        + " \"A lost majority\" in docs/operations/recovery.md",
+                STATUS_HINT);
     }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.server.members;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.services.HostPort;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
@@ -54,7 +56,10 @@ final class MemberRequests {
 
     private static void rejectWildcard(String field, String address) {
         if (HostPort.isWildcard(address.substring(0, address.lastIndexOf(':')))) {
-            throw MemberErrors.wildcardAddress(field, address);
+            throw RegistryException.invalidField(
+                    field,
+                    field + " '" + address + "' is a wildcard address",
+                    "Specify the host at which others reach the member, such as registry-4.example.");
         }
     }
 
@@ -74,7 +79,10 @@ final class MemberRequests {
                                     .node()
                                     .equals(joiningMember.addresses().node()));
             if (taken && !member.id().equals(joiningMember.id())) {
-                throw MemberErrors.addressInUse(joiningMember.id(), member.id());
+                throw RegistryException.of(
+                        ErrorCode.ALREADY_EXISTS,
+                        "the address of " + joiningMember.id() + " is already used by " + member.id(),
+                        "Give the new node different ports, or remove " + member.id() + " first.");
             }
         }
     }

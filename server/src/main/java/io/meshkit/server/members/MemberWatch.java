@@ -93,7 +93,10 @@ public final class MemberWatch implements AutoCloseable {
             }
             pause();
         }
-        throw MemberErrors.quorumUnreachable(directory.otherNodes());
+        throw new StartupException(
+                "cannot join, because no member of the quorum answers; tried " + directory.otherNodes(),
+                "List a running member in the setting 'members', make sure that its node port is reachable, and check"
+                        + " that the quorum trusts this node's tls.raft.certificate.");
     }
 
     static void requireNotRemoved(NodeId self, MembersResponse response) throws StartupException {
@@ -108,7 +111,12 @@ public final class MemberWatch implements AutoCloseable {
                 .anyMatch(listedMember -> listedMember.getNode().equals(self.value()));
         boolean isFormerMember = response.hasAsker() && response.getAsker().getState() != State.JOINING;
         if (isMember || isFormerMember) {
-            throw MemberErrors.joiningWithUsedId(self);
+            throw new StartupException(
+                    self
+                            + " cannot join as a new node: it is or was a member of the quorum, but its data directory"
+                            + " is empty",
+                    "Check that the right volume is mounted. If the data is lost, remove the member and join under an"
+                            + " id that has never been used in this quorum.");
         }
     }
 

@@ -75,7 +75,10 @@ public final class QuorumMembers {
         if (!matcher.matches()
                 || Integer.parseInt(matcher.group(2)) < 1
                 || Integer.parseInt(matcher.group(2)) > PORT_MAX) {
-            throw MemberErrors.invalidAddress(field, text);
+            throw RegistryException.invalidField(
+                    field,
+                    field + " '" + text + "' is not a valid host:port",
+                    "Specify the member's host and the port of that listener, from 1 to 65535.");
         }
         return matcher;
     }

@@ -1,5 +1,7 @@
 package io.meshkit.server.members;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
 import io.meshkit.raft.Member;
@@ -40,7 +42,10 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
         if (existingMember.isPresent()
                 && request.getAbsentSince() > 0
                 && membership.logIndex() <= request.getAbsentSince()) {
-            throw MemberErrors.staleLeader(replica.self(), id);
+            throw RegistryException.of(
+                    ErrorCode.NO_LEADER,
+                    id + " cannot rejoin through " + replica.self() + ", which is no longer the leader",
+                    "Retry on the current leader.");
         }
         long absentSince = request.getAbsentSince();
         if (absentSince == 0) {
@@ -59,7 +64,8 @@ record RejoinHandler(Replica replica, MemberChanges changes, MemberRecords membe
                 .map(QuorumMemberRecord::getState)
                 .filter(state -> state == State.REMOVED || state == State.LEAVING)
                 .isPresent()) {
-            throw MemberErrors.removed(id);
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN, id + " was removed from the quorum", MemberErrors.NEW_ID_HINT);
         }
     }
 

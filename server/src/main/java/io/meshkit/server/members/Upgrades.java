@@ -73,7 +73,10 @@ public final class Upgrades {
     private int commonLevel(int currentLevel) {
         Support support = askMembers(currentLevel + 1);
         if (!support.problems().isEmpty()) {
-            throw MemberErrors.cannotFinalize(currentLevel, support.problems());
+            throw RegistryException.precondition(
+                    "cannot raise the feature level above " + currentLevel + ": "
+                            + String.join("; ", support.problems()),
+                    "Upgrade or start those members, or remove them from the quorum. Then retry.");
         }
         return support.commonLevel();
     }

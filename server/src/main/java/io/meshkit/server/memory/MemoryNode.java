@@ -23,6 +23,7 @@ import io.meshkit.server.wiring.NodeServices;
 import io.meshkit.server.wiring.RegistryState;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.StoreView;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,7 +73,12 @@ public final class MemoryNode implements AutoCloseable {
             return node;
         } catch (IOException | IllegalArgumentException e) {
             shutdownStack.close();
-            throw MemoryErrors.startFailed(e);
+            throw new StartupException(
+                    "the in-memory registry cannot start: " + FileErrors.describe(e),
+                    e instanceof IllegalArgumentException
+                            ? "Correct the registry's settings."
+                            : "Check that its ports are free, and that it can access its files.",
+                    e);
         } catch (ConfigException | StartupException | RuntimeException e) {
             shutdownStack.close();
             throw e;
@@ -118,13 +124,15 @@ public final class MemoryNode implements AutoCloseable {
         long start = System.nanoTime();
         while (!nodeServices.readiness().isReady()) {
             if (System.nanoTime() - start > READY_TIMEOUT_NANOS) {
-                throw MemoryErrors.notReady();
+                throw new StartupException(
+                        "the in-memory registry did not become ready in time", "See its log for the cause.");
             }
             try {
                 Thread.sleep(1);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw MemoryErrors.interrupted(e);
+                throw new StartupException(
+                        "interrupted while waiting for the in-memory registry to start", "Start it again.", e);
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.meshkit.server.memory;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ChangeMembersRequest;
 import io.meshkit.internal.v1.ClockReading;
 import io.meshkit.internal.v1.FinalizeRequest;
@@ -63,7 +65,10 @@ final class NoMemberClients
     }
 
     private static <T> CompletableFuture<T> unreachable(NodeId member) {
-        return CompletableFuture.failedFuture(MemoryErrors.noOtherMembers(member));
+        return CompletableFuture.failedFuture(RegistryException.of(
+                ErrorCode.NO_LEADER,
+                member + " cannot be reached, because an in-memory registry has only one node",
+                "Use a quorum of several nodes for this operation. To start one locally, run: omnirelay quorum up"));
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.CertificateInUse;
 import io.omnirelay.transport.Route;
@@ -78,8 +77,7 @@ public record TlsControl(TlsWatcher watcher, InstantSource clock) {
         if (reload) {
             for (WatchedTls.Status item : statuses) {
                 if (item.problem() != null) {
-                    throw RegistryException.of(
-                            ErrorCode.PRECONDITION_FAILED,
+                    throw RegistryException.precondition(
                             "the certificates for " + item.name() + " were not reloaded, and those loaded at "
                                     + item.usedSince() + " stay in use: " + item.problem(),
                             "Fix the files and retry. GET " + PATH + " shows the certificates in use.");

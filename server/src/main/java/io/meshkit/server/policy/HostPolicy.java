@@ -35,7 +35,9 @@ public final class HostPolicy {
                 evaluate(config.transportPolicy().document(), config.http3().enabled(), now);
         List<Finding> violations = result.evaluation().violations();
         if (!violations.isEmpty()) {
-            throw PolicyErrors.invalidHostPolicy(violations);
+            throw new ConfigException(violations.stream()
+                    .map(violation -> "transport-policy: " + violation)
+                    .toList());
         }
         return result;
     }

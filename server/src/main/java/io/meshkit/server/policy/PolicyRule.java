@@ -1,6 +1,8 @@
 package io.meshkit.server.policy;
 
 import com.google.protobuf.Struct;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.validation.DocumentRules;
 import io.meshkit.v1.ErrorDetail;
@@ -12,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Validates writes to the config document that holds the registry's transport policy, which restricts the transports
@@ -21,6 +24,8 @@ import java.util.Optional;
 public final class PolicyRule implements DocumentRules {
     /** The name of the config document. */
     public static final String DOCUMENT = ConfigKind.TRANSPORT_POLICY;
+
+    private static final int LISTED_VIOLATIONS_MAX = 8;
 
     @Override
     public Optional<ErrorDetail> check(String name, Struct document, long timeMs) {
@@ -35,6 +40,23 @@ public final class PolicyRule implements DocumentRules {
         if (violations.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(PolicyErrors.invalidDocument(violations));
+        return Optional.of(invalidDocument(violations));
+    }
+
+    private static ErrorDetail invalidDocument(List<Finding> violations) {
+        int count = violations.size();
+        String listedViolations = violations.stream()
+                .limit(LISTED_VIOLATIONS_MAX)
+                .map(Finding::toString)
+                .collect(Collectors.joining(" | "));
+        return RegistryException.detail(
+                        ErrorCode.INVALID_REQUEST,
+                        "the change was refused, because the resulting transport policy has " + count
+                                + (count == 1 ? " violation: " : " violations: ")
+                                + listedViolations + (count > LISTED_VIOLATIONS_MAX ? " | and more" : ""),
+                        "Correct each violation and retry. The rule names in parentheses are explained in"
+                                + " docs/reference/transport.md#rules")
+                .setField("patch")
+                .build();
     }
 }

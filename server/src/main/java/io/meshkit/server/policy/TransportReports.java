@@ -3,6 +3,7 @@ package io.meshkit.server.policy;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.RegistryException;
 import io.meshkit.server.rpc.TransportDiagnostics;
 import io.meshkit.v1.DowngradeCount;
 import io.meshkit.v1.DowngradeEvent;
@@ -135,7 +136,10 @@ public record TransportReports(
     @Override
     public ListDowngradeEventsResponse events(ListDowngradeEventsRequest request) {
         if (request.getAfter() < 0 || request.getLimit() < 0 || request.getLimit() > DowngradeLog.EVENTS_MAX) {
-            throw PolicyErrors.invalidEventRange(request);
+            throw RegistryException.invalid(
+                    "'after' must be at least 0 and 'limit' must be 0 to " + DowngradeLog.EVENTS_MAX + ", but they are "
+                            + request.getAfter() + " and " + request.getLimit(),
+                    "Omit both to get the first 100 events.");
         }
         ListDowngradeEventsResponse.Builder response =
                 ListDowngradeEventsResponse.newBuilder().setNode(node).setLastId(request.getAfter());

@@ -84,7 +84,10 @@ public record NodeProbes(
                     .create(Stream.concat(builtInSpecs.values().stream(), fileSpecs.stream())
                             .toList());
         } catch (IOException | RegistryException | IllegalArgumentException e) {
-            throw NodeProbeErrors.invalidFile(config, e);
+            throw new ConfigException(List.of("probes.file " + config.file() + ": "
+                    + (e instanceof IOException
+                            ? "cannot be read; check that it exists and that the node's user may read it"
+                            : e.getMessage())));
         }
     }
 

@@ -2,6 +2,7 @@ package io.meshkit.server.probes;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
 import io.meshkit.probes.ProbeScheduler;
@@ -47,7 +48,8 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
 
     @Override
     public void close() {
-        subscribers.forEach(subscriber -> subscriber.fail(NodeProbeErrors.shuttingDown()));
+        subscribers.forEach(subscriber -> subscriber.fail(RegistryException.of(
+                ErrorCode.NO_LEADER, "this node is shutting down", "Watch its probes again after it has restarted.")));
     }
 
     private final class Subscriber {
@@ -78,7 +80,10 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
                 if (revalidation.check()
                         && !new Principal(access.grants(principal.caller()))
                                 .holds(Scope.SCOPE_READ, access.clock().millis())) {
-                    throw NodeProbeErrors.watchForbidden(principal.name());
+                    throw RegistryException.of(
+                            ErrorCode.FORBIDDEN,
+                            principal.name() + " may not use WatchProbes",
+                            "Use a credential that has mesh.read for all records.");
                 }
                 while (subscribers.contains(this) && call.isReady() && !unsentResults.isEmpty()) {
                     call.onNext(unsentResults.pollFirstEntry().getValue());

@@ -1,8 +1,7 @@
 package io.meshkit.server.rebalance;
 
-import static io.meshkit.server.rpc.validation.RequestErrors.invalid;
-
 import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
@@ -37,7 +36,7 @@ public final class PlanPreprocessor {
     private RequestPreprocessors.PreprocessedRequest addComputedMoves(Message request, Principal principal) {
         CreateRebalancePlanRequest planRequest = (CreateRebalancePlanRequest) request;
         if (planRequest.hasFound()) {
-            throw invalid(
+            throw RegistryException.invalidField(
                     "found",
                     "the request must not set the field 'found', which the registry computes",
                     "Omit it. To specify your own moves, use the field 'moves'.");

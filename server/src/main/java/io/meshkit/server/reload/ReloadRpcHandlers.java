@@ -2,7 +2,6 @@ package io.meshkit.server.reload;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.config.ResolvedSettings.Difference;
 import io.meshkit.server.rpc.NodeRpcHandlers;
@@ -48,8 +47,7 @@ public final class ReloadRpcHandlers {
     private Message reload(String principalName) {
         Reload reload = reloader.reload(principalName);
         if (reload.refused()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
+            throw RegistryException.precondition(
                     "the settings of " + node + " were not reloaded, and the previous ones stay in use: "
                             + String.join("; ", reload.problems()),
                     "Fix that node's configuration and retry. To check it first, run on its host:"

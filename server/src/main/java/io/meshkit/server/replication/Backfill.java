@@ -1,5 +1,6 @@
 package io.meshkit.server.replication;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.BlockingWatch;
 import io.meshkit.client.WatchSignal;
@@ -66,7 +67,10 @@ final class Backfill implements AutoCloseable {
         if (!message.getOpened().hasOrigin()) {
             // The origin is the source region's position in the change stream. It is missing if its records are
             // incomplete.
-            throw ReplicationErrors.sourceIncomplete();
+            throw RegistryException.of(
+                    ErrorCode.NO_QUORUM,
+                    "the source region does not have a complete copy of the records",
+                    "Replication retries automatically. To check the source, run: omnirelay mesh replication status");
         }
         origin = message.getOpened().getOrigin();
         while (!message.hasSynced()) {
@@ -92,7 +96,11 @@ final class Backfill implements AutoCloseable {
             }
             boolean isArriving = signal == null && watch.bytesReceived() > bytesBefore;
             if (!isArriving && !(signal instanceof WatchSignal.Connected)) {
-                throw ReplicationErrors.copyInterrupted(recordCount);
+                throw RegistryException.of(
+                        ErrorCode.NO_QUORUM,
+                        "the copy from the source region was interrupted after " + recordCount
+                                + (recordCount == 1 ? " record" : " records"),
+                        "Replication retries automatically. If this repeats, check the network between the regions.");
             }
         }
     }

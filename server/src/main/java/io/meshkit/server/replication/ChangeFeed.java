@@ -142,10 +142,19 @@ final class ChangeFeed implements AutoCloseable {
 
     private static void requireCompatible(RegionState localState, RegionState remote) {
         if (remote.getFeatureLevel() > localState.getFeatureLevel()) {
-            throw ReplicationErrors.sourceIsNewer(localState, remote);
+            throw RegistryException.precondition(
+                    "cannot replicate: the source region is at feature level " + remote.getFeatureLevel()
+                            + ", but this region is at level " + localState.getFeatureLevel(),
+                    "Upgrade this region's members, then run in this region: omnirelay quorum upgrade finalize");
         }
         if (remote.getPosition().getSequence() < localState.getPosition().getSequence()) {
-            throw ReplicationErrors.sourceIsBehind(localState, remote);
+            throw RegistryException.precondition(
+                    "cannot replicate: the source region has fewer changes than this region (sequence number "
+                            + remote.getPosition().getSequence() + " there, "
+                            + localState.getPosition().getSequence() + " here)",
+                    "If the source has lost data, block its writes by running omnirelay mesh replication fence there."
+                            + " Then fail over to this region: see \"Emergency failover\" in"
+                            + " docs/operations/regions.md");
         }
     }
 

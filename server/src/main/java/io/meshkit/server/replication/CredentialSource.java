@@ -1,6 +1,7 @@
 package io.meshkit.server.replication;
 
 import com.google.protobuf.ByteString;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.RecordedAuthorities;
@@ -83,7 +84,10 @@ public final class CredentialSource implements ApplyListener {
     ListSharedCredentialsResponse list(ListSharedCredentialsRequest request) {
         try (StoreSnapshot view = replica.snapshot()) {
             if (!CredentialCopies.areShared(view)) {
-                throw ReplicationErrors.credentialsNotShared();
+                throw RegistryException.precondition(
+                        "this region does not share its tokens and certificates with other regions",
+                        "To enable sharing, run omnirelay mesh replication share-credentials. If you have just done so,"
+                                + " retry when that change has been replicated.");
             }
             long sinceRevision = request.getSinceRevision();
             boolean isUnchanged = sinceRevision > 0

@@ -1,11 +1,13 @@
 package io.meshkit.server.replication;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.RetryPolicy;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.v1.Region;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.internal.TextFiles;
@@ -13,6 +15,7 @@ import io.omnirelay.transport.internal.tls.PemTexts;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,14 +49,16 @@ public record LinkIdentity(ServerConfig.@Nullable Tls files, String principal) {
                             .orElseThrow(() -> new CertificateException(
                                     files.certificate() + " must contain exactly one SPIFFE id")));
         } catch (IOException | CertificateException | IllegalArgumentException e) {
-            throw ReplicationErrors.certificateUnusable(e);
+            throw new ConfigException(List.of("replication: " + FileErrors.describe(e)));
         }
     }
 
     /** Opens a client that calls only the given region, even if another one is the primary. */
     MeshKitClient connect(Region region) {
         if (files == null) {
-            throw ReplicationErrors.noCertificate();
+            throw RegistryException.precondition(
+                    "this node has no certificate for other regions, so it cannot connect to them for replication",
+                    "Set replication.certificate, replication.key and replication.ca, and restart the node.");
         }
         return MeshKitClient.builder()
                 .endpoints(region.getNodesList().stream()

@@ -166,7 +166,10 @@ final class RegionLink implements AutoCloseable {
 
     synchronized MeshKitClient client() {
         if (closed) {
-            throw ReplicationErrors.linkClosed(region);
+            throw RegistryException.of(
+                    ErrorCode.NO_QUORUM,
+                    "the connection to region " + region.getName() + " is closed",
+                    "Retry in a moment.");
         }
         if (client == null) {
             client = regions.identity().connect(region);
@@ -187,10 +190,17 @@ final class RegionLink implements AutoCloseable {
                         CallSettings.DEFAULT.withDeadline(timeout));
         RegionState state = reply.response().getState();
         if (!state.getQuorumId().equals(region.getQuorumId())) {
-            throw ReplicationErrors.wrongQuorum(region, state.getQuorumId());
+            throw RegistryException.precondition(
+                    "expected quorum " + region.getQuorumId() + " at the address of region " + region.getName()
+                            + ", but found quorum " + state.getQuorumId(),
+                    "To correct the region's node addresses, run in the primary region: omnirelay mesh replication add"
+                            + " REGION --from-context FILE");
         }
         if (!state.getReplication().getId().equals(localState.getReplication().getId())) {
-            throw ReplicationErrors.notInReplication(region);
+            throw RegistryException.precondition(
+                    "region " + region.getName() + " reports that it is not set up to replicate with this region",
+                    "In the primary region, add it again with omnirelay mesh replication add REGION --from-context"
+                            + " FILE, or remove it with omnirelay mesh replication remove REGION.");
         }
         return reply;
     }

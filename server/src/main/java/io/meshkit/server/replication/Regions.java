@@ -1,5 +1,6 @@
 package io.meshkit.server.replication;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.kernel.Topology;
@@ -103,7 +104,7 @@ public final class Regions implements ApplyListener {
     public void requireCurrent() {
         RegionState local = ownState;
         if (!caughtUp || (local.getRole() == RegionRole.REGION_ROLE_PRIMARY && !isConfirmedPrimary(local))) {
-            throw ReplicationErrors.roleUnknown();
+            throw roleUnknown();
         }
     }
 
@@ -129,7 +130,7 @@ public final class Regions implements ApplyListener {
                 // A new role is visible in the store before the lease manager and this listener have been notified of
                 // it.
                 if (RegionStates.row(view).getRole() != ownState.getRole()) {
-                    throw ReplicationErrors.roleUnknown();
+                    throw roleUnknown();
                 }
                 ErrorDetail refusal = RegionStates.redirectForLeases(view, leases);
                 if (refusal != null) {
@@ -296,5 +297,12 @@ public final class Regions implements ApplyListener {
         if (changeSignal.tryAcquire(ms, TimeUnit.MILLISECONDS)) {
             changeSignal.drainPermits();
         }
+    }
+
+    private static RegistryException roleUnknown() {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "this node is still determining whether its region is the primary",
+                "Retry in a moment.");
     }
 }

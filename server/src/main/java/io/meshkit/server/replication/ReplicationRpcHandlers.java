@@ -1,6 +1,7 @@
 package io.meshkit.server.replication;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.FeatureGatedFields;
 import io.meshkit.domain.bootstrap.CertificateKind;
@@ -127,7 +128,10 @@ public record ReplicationRpcHandlers(
             ListSharedCredentialsRequest request, Principal principal, Deadline deadline) {
         if (regions.newestTopology().record().getRegionsList().stream()
                 .noneMatch(region -> isNodeOfRegion(region, principal))) {
-            throw ReplicationErrors.notRegionNode();
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "only the nodes of other regions may read shared credentials",
+                    "Use omnirelay mesh access tokens list or omnirelay mesh bootstrap certificates instead.");
         }
         barrier.confirm(deadline);
         return credentials.list(request);
@@ -219,7 +223,11 @@ public record ReplicationRpcHandlers(
         List<RegionLink> links = request.getRegion().isEmpty()
                 ? regions.links()
                 : List.of(regions.link(request.getRegion())
-                        .orElseThrow(() -> ReplicationErrors.regionNotFound(request.getRegion())));
+                        .orElseThrow(() -> RegistryException.of(
+                                ErrorCode.NOT_FOUND,
+                                "this region does not replicate with a region named " + request.getRegion(),
+                                "Specify a region other than the one that you are connected to. To list"
+                                        + " the regions, run: omnirelay mesh replication status")));
         for (RegionLink link : links) {
             try (StoreSnapshot view = replica.snapshot()) {
                 response.addComparisons(

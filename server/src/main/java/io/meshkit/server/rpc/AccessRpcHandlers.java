@@ -1,6 +1,8 @@
 package io.meshkit.server.rpc;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
@@ -46,11 +48,19 @@ public final class AccessRpcHandlers {
         Rpc rpc = Contract.rpcs().stream()
                 .filter(candidate -> candidate.name().equals(request.getVerb()))
                 .findFirst()
-                .orElseThrow(() -> RpcErrors.unknownVerb(request.getVerb()));
+                .orElseThrow(() -> RegistryException.invalidField(
+                        "verb",
+                        "the operation to check (verb) is not the name of an RPC",
+                        GrantValidator.suggestRpc(
+                                request.getVerb(),
+                                Contract.rpcs().stream().map(Rpc::name).toList())));
         Caller caller = principal.caller();
         if (!request.getPrincipal().isEmpty() && !request.getPrincipal().equals(principal.name())) {
             if (!principal.holds(Scope.SCOPE_ADMIN, access.clock().millis())) {
-                throw RpcErrors.reviewForbidden(principal.name());
+                throw RegistryException.of(
+                        ErrorCode.FORBIDDEN,
+                        principal.name() + " may not check the permissions of other principals",
+                        "Use a credential that has mesh.admin for all records.");
             }
             caller = new Caller(
                     request.getPrincipal(),

@@ -1,6 +1,7 @@
 package io.meshkit.server.rpc;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
@@ -9,6 +10,7 @@ import io.meshkit.v1.PutActionPolicyRequest;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Validates an action policy (a rule that requires a reason, a ticket or an approval for certain mutations) before it
@@ -36,9 +38,22 @@ public final class ActionPolicyValidator {
                     ? mutations.stream().anyMatch(rpc -> rpc.startsWith(rpcName.substring(0, rpcName.length() - 1)))
                     : mutations.contains(rpcName);
             if (!matchesMutation) {
-                throw RpcErrors.notMutation(i, rpcName, mutations);
+                throw RegistryException.invalidField(
+                        "actionPolicy.verbs[" + i + "]",
+                        Contract.rpcs().stream().anyMatch(rpc -> rpc.name().equals(rpcName))
+                                ? rpcName + " is not a mutation of records, so policies do not apply to it"
+                                : "unknown mutation " + GrantValidator.truncate(rpcName),
+                        suggestMutations(rpcName, mutations));
             }
         }
         return new PreprocessedRequest(request, UnaryOperator.identity());
+    }
+
+    private static String suggestMutations(String name, SortedSet<String> mutations) {
+        String prefix = name.substring(0, Math.min(3, name.length()));
+        String similarNames =
+                mutations.stream().filter(rpc -> rpc.startsWith(prefix)).collect(Collectors.joining(", "));
+        return "Use an RPC name from the API reference, for example "
+                + (similarNames.isEmpty() ? "DrainPeer" : similarNames) + ".";
     }
 }

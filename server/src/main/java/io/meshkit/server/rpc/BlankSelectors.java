@@ -1,6 +1,7 @@
 package io.meshkit.server.rpc;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
 import io.meshkit.v1.PutServiceRequest;
@@ -36,7 +37,10 @@ final class BlankSelectors {
 
     private static void check(String field, String selector) {
         if (!selector.isEmpty() && selector.isBlank()) {
-            throw RpcErrors.blankSelector(field);
+            throw RegistryException.invalidField(
+                    field,
+                    field + " has only whitespace",
+                    "Specify at least one condition, or omit it to match all labels.");
         }
     }
 }

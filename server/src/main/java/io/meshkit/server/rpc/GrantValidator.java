@@ -1,6 +1,7 @@
 package io.meshkit.server.rpc;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.NameSuggester;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.rpc.RpcRule;
@@ -12,6 +13,7 @@ import io.meshkit.v1.Binding;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.Permission;
 import io.meshkit.v1.PutRoleRequest;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,8 @@ import java.util.regex.Pattern;
  * secret must not reach the log.
  */
 final class GrantValidator {
+    private static final int NAME_CHARS_MAX = 64;
+
     /** Matches the registry's own tokens of every kind, and JWTs. */
     private static final Pattern SECRET = Pattern.compile("(?:mkt|mkj|mkr)_\\S{16,}|ey[A-Za-z0-9_-]+\\.ey\\S+");
 
@@ -57,7 +61,11 @@ final class GrantValidator {
      */
     static void requireNoSecret(String field, String name) {
         if (SECRET.matcher(name).matches()) {
-            throw RpcErrors.secretAsName(field);
+            throw RegistryException.invalidField(
+                    field,
+                    field + " is the secret of a token, not a name",
+                    "Specify the token's principal instead, and revoke the token if others may have seen its secret. To"
+                            + " find the principal, run: omnirelay mesh access tokens list");
         }
     }
 
@@ -87,7 +95,8 @@ final class GrantValidator {
     private static void requireKnown(String field, List<String> rpcNames) {
         for (String rpc : rpcNames) {
             if (!RPCS_BY_NAME.containsKey(rpc)) {
-                throw RpcErrors.unknownRpc(field, rpc, RPCS_BY_NAME.keySet());
+                throw RegistryException.invalidField(
+                        field, "unknown RPC " + truncate(rpc), suggestRpc(rpc, RPCS_BY_NAME.keySet()));
             }
         }
     }
@@ -96,7 +105,11 @@ final class GrantValidator {
     private static void requireScope(String field, List<String> rpcNames, Scope scope) {
         if (!rpcNames.isEmpty() && rpcNames.stream().noneMatch(rpc -> RpcRule.includes(scope, scope(rpc)))) {
             String firstRpcName = rpcNames.getFirst();
-            throw RpcErrors.rpcOutsideScope(field, scope, firstRpcName, scope(firstRpcName));
+            throw RegistryException.invalidField(
+                    field,
+                    "the scope " + RpcRule.scopeName(scope) + " does not include " + firstRpcName,
+                    firstRpcName + " needs " + RpcRule.scopeName(scope(firstRpcName))
+                            + ". Use that scope, or list other RPCs.");
         }
     }
 
@@ -135,7 +148,22 @@ final class GrantValidator {
                                 .recordKind()
                                 .filter(hasAttribute.negate())
                                 .isPresent())) {
-            throw RpcErrors.bindingMatchesNothing(field, rpcNames, attribute);
+            throw RegistryException.invalidField(
+                    field,
+                    field + " would match nothing, because the records of " + String.join(", ", rpcNames) + " have no "
+                            + attribute,
+                    "Restrict the binding in another way, for example by labels, or set force (--force in the CLI) if"
+                            + " this is intended.");
         }
+    }
+
+    static String suggestRpc(String name, Collection<String> knownRpcs) {
+        return NameSuggester.closest(name, knownRpcs)
+                .map(suggestion -> "Did you mean " + suggestion + "?")
+                .orElse("Use an RPC name from the API reference, for example CordonPeer.");
+    }
+
+    static String truncate(String name) {
+        return name.length() > NAME_CHARS_MAX ? name.substring(0, NAME_CHARS_MAX) + "…" : name;
     }
 }

@@ -1,10 +1,12 @@
 package io.meshkit.server.rpc;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -70,7 +72,8 @@ public final class LeadershipTransfer {
      */
     public TransferLeadershipResponse transferAsLeader(TransferLeadershipRequest request, Deadline deadline) {
         if (!replica.isLeader()) {
-            throw RpcErrors.notLeader(replica.self());
+            throw RegistryException.of(
+                    ErrorCode.NO_LEADER, replica.self() + " is not the leader", "Retry on the leader.");
         }
         NodeId target = request.getNode().isEmpty() ? pickSuccessor(deadline) : requireVoter(request.getNode());
         return TransferLeadershipResponse.newBuilder()
@@ -90,7 +93,11 @@ public final class LeadershipTransfer {
         // followers answered heartbeats but did not acknowledge its log entries.
         if (disks.avoidsLeading(target)) {
             DiskReport report = disks.otherReports().getOrDefault(target, DiskReport.UNMEASURED);
-            throw RpcErrors.targetUnhealthy(target, report);
+            throw RegistryException.precondition(
+                    report.state() == DiskReport.State.HEALTHY
+                            ? target + " recently stepped down as the leader, because it could not replicate its log"
+                            : DiskReports.describe(target, report),
+                    "Transfer leadership to another member, or wait until this one has recovered.");
         }
         CompletableFuture<NodeId> transfer = replica.transferLeadership(target, deadline.remainingMs());
         while (!deadline.passed() && !Thread.currentThread().isInterrupted() && !awaitBriefly(transfer)) {
@@ -156,7 +163,8 @@ public final class LeadershipTransfer {
         return voters.stream()
                 .filter(member -> member.value().equals(name))
                 .findFirst()
-                .orElseThrow(() -> RpcErrors.targetNotVoter(name, voters));
+                .orElseThrow(() -> RegistryException.invalidField(
+                        "node", name + " is not a voting member", "Specify one of " + voters + "."));
     }
 
     private record Candidate(NodeId member, boolean ready, long logEndIndex) {}
@@ -175,7 +183,7 @@ public final class LeadershipTransfer {
                 .flatMap(future -> tryAwait(future, statusDeadline).stream())
                 .max(Comparator.comparing(Candidate::ready).thenComparingLong(Candidate::logEndIndex))
                 .map(Candidate::member)
-                .orElseThrow(RpcErrors::noSuccessor);
+                .orElseThrow(LeadershipTransfer::noSuccessor);
     }
 
     private static <T> Optional<T> tryAwait(CompletableFuture<T> future, Deadline statusDeadline) {
@@ -184,5 +192,11 @@ public final class LeadershipTransfer {
         } catch (RegistryException e) {
             return Optional.empty();
         }
+    }
+
+    private static RegistryException noSuccessor() {
+        return RegistryException.precondition(
+                "cannot transfer leadership, because no other member is reachable and healthy",
+                "Start, repair or add another member first. To check the members, run: omnirelay quorum status");
     }
 }

@@ -247,7 +247,10 @@ public final class Mutations {
                         ? Commands.withRequestId(wrappedCommand, requestIds.get())
                         : wrappedCommand);
         if (command.getSerializedSize() > requestBytesMax) {
-            throw RpcErrors.requestTooLarge(command.getSerializedSize(), requestBytesMax);
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the request has " + command.getSerializedSize() + " bytes, but the limit is " + requestBytesMax,
+                    "Split the request, or raise limits.request-bytes-max (at most 2 MiB) on every node.");
         }
         RegistryStateMachine.validate(command).ifPresent(problem -> {
             throw new RegistryException(problem);

@@ -1,5 +1,7 @@
 package io.meshkit.server.rpc;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.query.ReadMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,7 +25,17 @@ public final class ReadHeap implements ReadMemory, AutoCloseable {
         if (addedBytes == 0 || SHARED_BYTES.addAndGet(addedBytes) <= BYTES_MAX || bytes < 0) {
             return;
         }
-        throw heldBytes > BYTES_MAX ? RpcErrors.readTooLarge(BYTES_MAX) : RpcErrors.readMemoryExhausted(BYTES_MAX);
+        throw heldBytes > BYTES_MAX
+                ? RegistryException.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the request needs to load more than " + (BYTES_MAX >> 20)
+                                + " MiB of records, a sixth of this node's heap",
+                        "Use a paged list, remove or shrink some of these records, or increase the node's heap.")
+                : RegistryException.of(
+                        ErrorCode.OVERLOADED,
+                        "concurrent large reads have reached their memory limit of " + (BYTES_MAX >> 20)
+                                + " MiB, a sixth of this node's heap",
+                        "Retry later.");
     }
 
     private static long counted(long bytes) {

@@ -2,6 +2,7 @@ package io.meshkit.server.rpc;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Queries;
 import io.meshkit.domain.StateMeta;
@@ -145,7 +146,10 @@ public final class Reads {
             }
             // The snapshot is too stale, because the barrier took longer than the allowed staleness. Try again.
             if (deadline.passed()) {
-                throw RpcErrors.tooStale();
+                throw RegistryException.of(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the node could not confirm before the deadline that its data is within max_staleness",
+                        "Increase max_staleness or the timeout.");
             }
         }
     }
@@ -241,20 +245,28 @@ public final class Reads {
             case READ_LEVEL_LOCAL -> {
                 // The local state is always sufficient.
             }
-            case READ_LEVEL_UNSPECIFIED, UNRECOGNIZED -> throw RpcErrors.unknownReadLevel();
+            case READ_LEVEL_UNSPECIFIED, UNRECOGNIZED ->
+                throw RegistryException.invalidField(
+                        "read.level", "unknown read level", "Use LINEARIZABLE, AT_LEAST, BOUNDED or LOCAL.");
         }
     }
 
     private void awaitMinRevision(long revision, Deadline deadline) {
         if (revision < 0) {
-            throw RpcErrors.negativeMinRevision(revision);
+            throw RegistryException.invalidField(
+                    "read.minRevision",
+                    "min_revision must not be negative, but is " + revision,
+                    "Specify the revision of an earlier response, or 0.");
         }
         Waits.await(replica.awaitRevision(revision, deadline.remainingMs()), deadline);
     }
 
     private void awaitBoundedStaleness(long maxNanos, Deadline deadline) {
         if (maxNanos <= 0) {
-            throw RpcErrors.missingMaxStaleness();
+            throw RegistryException.invalidField(
+                    "read.maxStaleness",
+                    "a BOUNDED read requires a positive max_staleness",
+                    "Specify a positive duration, or use the read level LINEARIZABLE.");
         }
         Optional<ReadBarrier.Confirmed> lastBarrier = barrier.latestConfirmed();
         if (lastBarrier.isEmpty() || System.nanoTime() - lastBarrier.get().startedNanos() > maxNanos) {

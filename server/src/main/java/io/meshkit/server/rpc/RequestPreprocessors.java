@@ -73,7 +73,10 @@ public final class RequestPreprocessors {
 
     private PreprocessedRequest mintToken(IssueTokenRequest request) {
         if (!request.getTokenId().isEmpty() || !request.getSecretSha256().isEmpty()) {
-            throw RpcErrors.tokenFieldsSet();
+            throw RegistryException.invalidField(
+                    "tokenId",
+                    "the request must not set tokenId or secretSha256",
+                    "Omit both fields. The registry generates them.");
         }
         // Rejects names that look like a token's secret, which would otherwise be stored in plain text.
         GrantValidator.requireNoSecret("principal", request.getPrincipal());

@@ -11,6 +11,8 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.VerbKind;
@@ -19,6 +21,7 @@ import io.meshkit.server.rpc.NodeRpcHandlers.Handler;
 import io.meshkit.server.rpc.validation.RequestValidator;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
+import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.WireForm;
 import java.util.List;
@@ -145,7 +148,12 @@ public final class ServiceBinder {
         try {
             Deadline deadline = Deadline.ofCall(requestTimeoutMs.getAsLong());
             if (deadline.passed() || Context.current().isCancelled()) {
-                throw RpcErrors.expiredInQueue();
+                throw new RegistryException(RegistryException.detail(
+                                ErrorCode.DEADLINE_EXCEEDED,
+                                "the deadline passed before the node could begin to process the request",
+                                "Retry with a longer timeout.")
+                        .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                        .build());
             }
             response = handle(handler, request, deadline);
         } catch (RuntimeException e) {

@@ -1,5 +1,6 @@
 package io.meshkit.server.scrub;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.v1.GetScrubRequest;
@@ -51,7 +52,8 @@ public final class ScrubRpcHandlers {
 
     private static Deadline waitDeadline(long waitMs, Deadline callDeadline) {
         if (waitMs < 0) {
-            throw ScrubErrors.negativeWait(waitMs);
+            throw RegistryException.invalid(
+                    "waitMs is negative: " + waitMs, "Use a positive value, or 0 for an immediate response.");
         }
         // Wait at most half of the call's remaining time, so that the response arrives before its deadline.
         return Deadline.inMs(Math.min(waitMs, callDeadline.remainingMs() / 2));
@@ -59,7 +61,9 @@ public final class ScrubRpcHandlers {
 
     private Scrubber requireScrubber() {
         if (scrubber == null) {
-            throw ScrubErrors.noFiles();
+            throw RegistryException.precondition(
+                    "this node keeps its data in memory, so it has no files to scrub",
+                    "Run the scrub on a node that stores its data on disk.");
         }
         return scrubber;
     }

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
@@ -121,7 +122,10 @@ public final class Scrubber implements AutoCloseable {
     synchronized Scrub await(long id, Deadline deadline) {
         long targetId = id == 0 ? lastId : id;
         if (targetId <= idBeforeFirst || targetId > lastId) {
-            throw ScrubErrors.notFound(self, id);
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    self + " has not run " + (id == 0 ? "a scrub" : "scrub " + id) + " since it started",
+                    "To start one, run: omnirelay quorum scrub " + self);
         }
         boolean isOpen = true;
         while (isOpen && finishedScrub.getId() < targetId && !deadline.passed()) {

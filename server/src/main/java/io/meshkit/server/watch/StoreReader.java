@@ -1,5 +1,6 @@
 package io.meshkit.server.watch;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.catalog.RecordKinds;
@@ -23,6 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * open.
  */
 final class StoreReader {
+    static final String RESTART_HINT =
+            "Restart the watch from the initial state, without a start revision or resume token.";
+
     private static final int JOURNAL_PAGE_ROWS = 1_000;
 
     /** A journal page ends with the row that reaches this size. */
@@ -131,7 +135,7 @@ final class StoreReader {
         long newestRevision = StateMeta.revision(snapshot);
         if (watcher.nextRevision() < oldestRevision) {
             metrics.recordCompacted();
-            watcher.fail(WatchErrors.compacted(watcher.nextRevision(), oldestRevision, newestRevision));
+            watcher.fail(compacted(watcher.nextRevision(), oldestRevision, newestRevision));
             return;
         }
         long fromRevision = watcher.nextRevision();
@@ -141,7 +145,21 @@ final class StoreReader {
             return bytes.addAndGet(entry.getSerializedSize()) < JOURNAL_PAGE_BYTES && watcher.isReady();
         });
         if (bytes.get() == 0) {
-            watcher.fail(WatchErrors.revisionMissing(fromRevision));
+            watcher.fail(RegistryException.of(
+                    ErrorCode.CORRUPTION,
+                    "this node's store is damaged: revision " + fromRevision + " is missing from the journal",
+                    "Resume the watch on another node, and notify the registry's operator."));
         }
+    }
+
+    static RegistryException compacted(long nextRevision, long oldestRevision, long newestRevision) {
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.COMPACTED,
+                        "revision " + nextRevision + " has been compacted; the oldest available revision is "
+                                + oldestRevision,
+                        RESTART_HINT)
+                .setCurrentRevision(newestRevision)
+                .setLowWatermarkRevision(oldestRevision)
+                .build());
     }
 }

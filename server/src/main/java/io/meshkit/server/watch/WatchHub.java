@@ -1,5 +1,6 @@
 package io.meshkit.server.watch;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
@@ -169,7 +170,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     /** Counts a watcher before it is created, so that the buffer is not trimmed while the watch starts. */
     WatcherSlot admit() {
         if (closed) {
-            throw WatchErrors.shuttingDown();
+            throw shuttingDown();
         }
         watcherCount.incrementAndGet();
         return new WatcherSlot();
@@ -184,7 +185,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         WatchDispatcher dispatcher = dispatchers.get(Math.floorMod(System.identityHashCode(watcher), DISPATCHERS));
         dispatcher.add(watcher);
         if (closed) {
-            watcher.fail(WatchErrors.shuttingDown());
+            watcher.fail(shuttingDown());
         }
         return () -> dispatcher.wake(watcher);
     }
@@ -194,7 +195,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         try {
             executor.execute(() -> serveFromStore(watcher, dispatcher));
         } catch (RejectedExecutionException e) {
-            watcher.fail(WatchErrors.shuttingDown());
+            watcher.fail(shuttingDown());
         }
     }
 
@@ -221,7 +222,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        dispatchers.forEach(dispatcher -> dispatcher.close(WatchErrors.shuttingDown()));
+        dispatchers.forEach(dispatcher -> dispatcher.close(shuttingDown()));
     }
 
     /** Counts one watcher until it is closed. */
@@ -235,5 +236,12 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
                 watcherCount.decrementAndGet();
             }
         }
+    }
+
+    private static RegistryException shuttingDown() {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                "this node is shutting down",
+                "Resume the watch on another node, with the last resume token.");
     }
 }

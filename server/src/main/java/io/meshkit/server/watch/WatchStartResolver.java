@@ -2,6 +2,7 @@ package io.meshkit.server.watch;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.Visibility;
@@ -98,7 +99,7 @@ record WatchStartResolver(Replica replica, Reads reads, ReadAuthorizer authorize
     void requireFilter(RpcRule rule, Message request, Principal principal, WatchFilter filter) {
         try (StoreSnapshot view = replica.snapshot()) {
             if (!Objects.equals(authorizer.authorizeWatch(view, principal, rule, request), filter.visibility())) {
-                throw WatchErrors.rightsChanged();
+                throw mustRestart("the caller's rights have changed, so the watch covers other records");
             }
         }
     }
@@ -144,11 +145,14 @@ record WatchStartResolver(Replica replica, Reads reads, ReadAuthorizer authorize
                 // The token is valid, so the revision exists, but this node has not applied it yet.
                 return new Resolution(null, nextRevision - 1);
             }
-            throw WatchErrors.futureRevision(nextRevision, revision);
+            throw RegistryException.invalidField(
+                    "watch.fromRevision",
+                    "cannot watch from future revision " + nextRevision + ": the registry is at " + revision,
+                    "Specify a revision of at most " + (revision + 1) + ".");
         }
         long oldestRevision = StateMeta.oldestWatchableRevision(view);
         if (nextRevision < oldestRevision) {
-            throw WatchErrors.compacted(nextRevision, oldestRevision, revision);
+            throw StoreReader.compacted(nextRevision, oldestRevision, revision);
         }
         boolean withState = start == WatchStart.WATCH_START_INITIAL_STATE;
         WatchResponse.Builder opened = WatchResponse.newBuilder()
@@ -178,23 +182,44 @@ record WatchStartResolver(Replica replica, Reads reads, ReadAuthorizer authorize
     private static long revisionOfToken(Verification opened, WatchFilter filter) {
         return switch (opened) {
             case Verification.Valid valid -> valid.revision();
-            case Verification.Forged forged -> throw WatchErrors.forgedToken();
-            case Verification.OtherQuorum foreign -> throw WatchErrors.tokenOfOtherQuorum();
+            case Verification.Forged forged ->
+                throw RegistryException.invalidField(
+                        "watch.resumeToken",
+                        "the resume token is malformed or was not issued by this registry",
+                        "Pass the token unchanged, or restart the watch from the initial state, without the token.");
+            case Verification.OtherQuorum foreign ->
+                throw RegistryException.invalidField(
+                        "watch.resumeToken",
+                        "the resume token is from another quorum",
+                        "Check the endpoints. If they are correct, restart the watch from the initial state, without"
+                                + " the token.");
             case Verification.OtherRequest other ->
-                throw filter.visibility() == null ? WatchErrors.tokenOfOtherFilter() : WatchErrors.tokenOfOtherRights();
+                throw filter.visibility() == null
+                        ? RegistryException.invalidField(
+                                "watch.resumeToken",
+                                "the resume token is from a watch with another filter",
+                                "Resume with the same RPC and filter, or restart the watch from the initial state,"
+                                        + " without the token.")
+                        : mustRestart("the resume token is from a watch with other rights or another filter");
         };
     }
 
     /** Waits briefly for the key that signs resume tokens, which a new quorum's first leader creates. */
     private void awaitKey(Deadline deadline) {
         if (deadline.passed()) {
-            throw WatchErrors.quorumInitializing();
+            throw RegistryException.of(ErrorCode.NO_LEADER, "the quorum is still initializing", "Retry in a moment.");
         }
         try {
             TimeUnit.MILLISECONDS.sleep(KEY_POLL_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw WatchErrors.interrupted(e);
+            throw RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "Retry on another node.", e);
         }
+    }
+
+    /** Clients already react to COMPACTED by reading the records again. */
+    private static RegistryException mustRestart(String message) {
+        return new RegistryException(RegistryException.detail(ErrorCode.COMPACTED, message, StoreReader.RESTART_HINT)
+                .build());
     }
 }

@@ -3,6 +3,8 @@ package io.meshkit.server.xds;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Sets;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -136,10 +138,16 @@ final class Subscription {
                 sent.stream().filter(this::isSubscribedTo).map(this::intern).toList());
         updateTextBytes();
         if (Math.max(names.size(), forcedNames.size()) > NAMES_MAX) {
-            throw XdsErrors.tooManyResources(NAMES_MAX);
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the xDS subscription exceeds the limit of " + NAMES_MAX + " resources per type",
+                    "Subscribe to fewer resources.");
         }
         if (subscribe.stream().anyMatch(name -> name.length() > NAME_LENGTH_MAX)) {
-            throw XdsErrors.resourceNameTooLong(NAME_LENGTH_MAX);
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "a resource name in the xDS subscription exceeds the limit of " + NAME_LENGTH_MAX + " characters",
+                    "Use shorter names.");
         }
         // Stop waiting for an ACK: clients do not acknowledge a response that they no longer need.
         awaitingAck = false;

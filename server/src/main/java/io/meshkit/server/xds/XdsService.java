@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.rpc.RpcRule;
@@ -118,7 +119,7 @@ public final class XdsService implements AutoCloseable {
             freshness.confirm(Deadline.inMs(OPEN_TIMEOUT_MS));
             streams.add(stream);
             if (closed) {
-                throw XdsErrors.shuttingDown();
+                throw shuttingDown();
             }
         } catch (RegistryException e) {
             stream.fail(e);
@@ -172,7 +173,10 @@ public final class XdsService implements AutoCloseable {
             // serve() rechecks the stream's authorization.
             streams.forEach(XdsStream::serve);
         } else {
-            failAll(XdsErrors.stale());
+            failAll(RegistryException.of(
+                    ErrorCode.NO_QUORUM,
+                    "this node cannot confirm with a majority of the members that its service data is current",
+                    "Connect to another node. If all nodes report this, run: omnirelay quorum status"));
         }
     }
 
@@ -203,6 +207,10 @@ public final class XdsService implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        failAll(XdsErrors.shuttingDown());
+        failAll(shuttingDown());
+    }
+
+    private static RegistryException shuttingDown() {
+        return RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "Connect to another node.");
     }
 }

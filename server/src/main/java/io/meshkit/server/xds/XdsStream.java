@@ -63,7 +63,8 @@ final class XdsStream implements StreamObserver<byte[]> {
             handleRequest(protocol.parseRequest(bytes));
             chargeMemory();
         } catch (InvalidProtocolBufferException e) {
-            fail(XdsErrors.malformedRequest());
+            fail(RegistryException.invalid(
+                    "the message is not a valid xDS discovery request", "Use version 3 of the xDS API."));
         } catch (RegistryException e) {
             fail(e);
         }

@@ -38,8 +38,7 @@ public final class ConfigTrees {
             try {
                 return MergedDocuments.single(toJson(config.getDocument()));
             } catch (NumberFormatException e) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
+                throw RegistryException.invalid(
                         config.getName() + " contains a number that is infinite or NaN",
                         "Use a finite number, or a string.");
             }
@@ -93,8 +92,7 @@ public final class ConfigTrees {
                         ErrorCode.LIMIT_EXCEEDED,
                         name + " exceeds a limit of the format " + format + ": " + problem.getMessage(),
                         "Simplify or split it, or store it in the format \"text\", which is not parsed.")
-                : RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
+                : RegistryException.invalid(
                         name + " is not valid in the format " + format + ": " + problem.getMessage(),
                         "Correct it, or store it unchanged in the format \"text\", which is not parsed.");
     }

@@ -150,7 +150,7 @@ final class Http1Gate extends ChannelDuplexHandler {
     }
 
     private void onHeaderTimeout(ChannelHandlerContext ctx) {
-        Problem problem = HttpErrors.headerTimedOut(limits);
+        Problem problem = HttpErrors.timedOut("header", limits.headerTimeout());
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.REQUEST_TIMEOUT, Unpooled.wrappedBuffer(problem.toJson()));
         response.headers()

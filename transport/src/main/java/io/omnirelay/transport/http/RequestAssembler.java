@@ -16,6 +16,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.ClientConnection;
 import io.omnirelay.transport.internal.call.StreamResets;
 import java.util.Arrays;
@@ -121,7 +122,8 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
         if (content.decoderResult().isFailure()) {
             reject(
                     currentExchange,
-                    HttpErrors.malformedBody(content.decoderResult().cause()));
+                    HttpErrors.badRequest("the request body is malformed: "
+                            + HttpErrors.messageOf(content.decoderResult().cause())));
             return;
         }
         ByteBuf bytes = content.content();
@@ -137,7 +139,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
         if (bodyBytes + length > buffer.length) {
             int capacity = Math.max(bodyBytes + length, Math.min(bodyBytesMax, buffer.length * 2));
             if (!reserveBodyMemory(currentExchange, buffer.length, capacity)) {
-                reject(currentExchange, HttpErrors.noRequestMemory());
+                reject(currentExchange, noRequestMemory());
                 return;
             }
             buffer = Arrays.copyOf(buffer, capacity);
@@ -166,7 +168,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     /** Called when the server reclaims the exchange's memory for other connections. */
     private void onEvicted(NettyExchange evictedExchange) {
         if (evictedExchange == exchange && body != null) {
-            reject(evictedExchange, HttpErrors.noRequestMemory());
+            reject(evictedExchange, noRequestMemory());
         }
         // This has no effect if the error response has already been written.
         evictedExchange.abort();
@@ -181,7 +183,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
 
     private void onBodyTimeout(NettyExchange currentExchange) {
         if (body != null && currentExchange == exchange) {
-            reject(currentExchange, HttpErrors.bodyTimedOut(limits));
+            reject(currentExchange, HttpErrors.timedOut("body", limits.bodyTimeout()));
         }
     }
 
@@ -214,5 +216,9 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // A reset by the client or malformed HTTP affects only this stream.
         StreamResets.reset(ctx);
+    }
+
+    private static Problem noRequestMemory() {
+        return Problem.of(HttpErrors.overloaded(OverloadMessages.NO_REQUEST_MEMORY), "", "");
     }
 }

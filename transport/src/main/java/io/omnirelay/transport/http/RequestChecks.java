@@ -1,5 +1,6 @@
 package io.omnirelay.transport.http;
 
+import io.meshkit.api.ErrorCode;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -27,18 +28,18 @@ final class RequestChecks {
         if (request.decoderResult().isFailure()) {
             Throwable cause = request.decoderResult().cause();
             if (cause instanceof TooLongHttpLineException) {
-                return HttpErrors.uriTooLong(limits);
+                return uriTooLong(limits);
             }
             if (cause instanceof TooLongHttpHeaderException) {
-                return HttpErrors.headerTooLarge(limits);
+                return headerTooLarge(limits);
             }
-            return HttpErrors.malformedRequest(cause);
+            return HttpErrors.badRequest("the HTTP request is malformed: " + HttpErrors.messageOf(cause));
         }
         if (head.target().length() > limits.uriBytesMax()) {
-            return HttpErrors.uriTooLong(limits);
+            return uriTooLong(limits);
         }
         if (headerBytes(request.headers()) > limits.headerBytesMax()) {
-            return HttpErrors.headerTooLarge(limits);
+            return headerTooLarge(limits);
         }
         if (head.connection().protocol() == Protocol.HTTP_1_1) {
             Problem problem = checkHttp1(request);
@@ -47,11 +48,12 @@ final class RequestChecks {
             }
         }
         if (!head.target().startsWith("/") && !head.target().equals("*")) {
-            return HttpErrors.targetNotAPath();
+            return HttpErrors.badRequest("the request target must be a path that starts with /");
         }
         String expect = request.headers().get(HttpHeaderNames.EXPECT);
         if (expect != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expect)) {
-            return HttpErrors.unsupportedExpectation();
+            return Problem.of(
+                    417, ErrorCode.INVALID_REQUEST, "the only supported Expect header is \"100-continue\"", "");
         }
         if (HttpUtil.getContentLength(request, -1L) > limits.requestBodyBytesMax()) {
             return HttpErrors.bodyTooLarge(limits);
@@ -62,16 +64,20 @@ final class RequestChecks {
     private static @Nullable Problem checkHttp1(HttpRequest request) {
         HttpVersion version = request.protocolVersion();
         if (version.majorVersion() != 1 || version.minorVersion() > 1) {
-            return HttpErrors.unsupportedVersion(version);
+            return Problem.of(
+                    505,
+                    ErrorCode.INVALID_REQUEST,
+                    version + " is not supported on this connection",
+                    "Use HTTP/1.1, or negotiate HTTP/2 with ALPN.");
         }
         List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
         if (hosts.size() > 1 || (hosts.isEmpty() && version.minorVersion() == 1)) {
-            return HttpErrors.wrongHostCount(hosts.size());
+            return HttpErrors.badRequest("expected exactly one Host header, but got " + hosts.size());
         }
         List<String> encodings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
         if (!encodings.isEmpty()
                 && !(encodings.size() == 1 && HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encodings.get(0)))) {
-            return HttpErrors.unsupportedTransferEncoding();
+            return HttpErrors.badRequest("the only supported Transfer-Encoding is \"chunked\"");
         }
         return null;
     }
@@ -92,5 +98,21 @@ final class RequestChecks {
             bytes += header.getKey().length() + header.getValue().length() + 4L;
         }
         return bytes;
+    }
+
+    private static Problem uriTooLong(TransportLimits limits) {
+        return Problem.of(
+                414,
+                ErrorCode.LIMIT_EXCEEDED,
+                "the request's path and query exceed " + limits.uriBytesMax() + " bytes",
+                "Use a shorter URL.");
+    }
+
+    private static Problem headerTooLarge(TransportLimits limits) {
+        return Problem.of(
+                431,
+                ErrorCode.LIMIT_EXCEEDED,
+                "the request header exceeds " + limits.headerBytesMax() + " bytes",
+                "Send fewer or shorter headers.");
     }
 }

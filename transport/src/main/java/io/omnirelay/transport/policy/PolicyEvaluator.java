@@ -120,7 +120,11 @@ public final class PolicyEvaluator {
         allowedByCategory.put(category.name(), new Allowed(transports, encodings));
         int preferredWays = Way.maskOf(category.preferredTransports(), category.preferredEncodings());
         if ((Way.maskOf(transports, encodings) & preferredWays) == 0) {
-            validator.findings.add(PolicyErrors.nothingPreferred(category, Way.fromMask(preferredWays)));
+            validator.findings.add(PolicyErrors.error(
+                    "nothing-preferred",
+                    category.name(),
+                    "the policy forbids all of this category's preferred combinations of transport and encoding",
+                    "Allow at least one of " + PolicyErrors.join(Way.fromMask(preferredWays)) + "."));
         }
     }
 
@@ -194,26 +198,57 @@ public final class PolicyEvaluator {
         int listedWays = Way.maskOf(transports, encodings);
         int forbiddenWays = listedWays & endpoint.servedWaysMask() & ~permitted;
         if (forbiddenWays != 0) {
-            findings.add(PolicyErrors.forbiddenByCategory(endpoint, Way.fromMask(forbiddenWays)));
+            findings.add(PolicyErrors.error(
+                    "way-forbidden",
+                    endpoint.name(),
+                    "the policy lists " + PolicyErrors.join(Way.fromMask(forbiddenWays))
+                            + " for this endpoint, but its category " + endpoint.category() + " does not allow that",
+                    "Remove these values, or add an exception with an approver and an expiry time."));
         }
         if (!narrowing.transports().isEmpty() && (listedWays & endpoint.servedWaysMask()) != listedWays) {
-            findings.add(PolicyErrors.notServed(endpoint, Way.fromMask(listedWays & ~endpoint.servedWaysMask())));
+            findings.add(new Finding(
+                    Severity.WARNING,
+                    "not-served",
+                    endpoint.name(),
+                    "the policy lists " + PolicyErrors.join(Way.fromMask(listedWays & ~endpoint.servedWaysMask()))
+                            + ", but this node does not serve the endpoint that way",
+                    "These values have no effect on this node. Remove them, or enable the transport."));
         }
         return listedWays;
     }
 
     private static void addEndpointFindings(EndpointResult result, boolean nothingPreferred, List<Finding> findings) {
         if (result.allowed().isEmpty()) {
-            findings.add(PolicyErrors.nothingAllowed(result));
+            findings.add(PolicyErrors.error(
+                    "nothing-allowed",
+                    result.name(),
+                    "the policy forbids every transport and encoding with which this node serves the endpoint",
+                    "Allow one of " + PolicyErrors.join(result.refused()) + ", or enable another transport."));
             return;
         }
         if (nothingPreferred) {
-            findings.add(PolicyErrors.onlyDowngrades(result));
+            findings.add(new Finding(
+                    Severity.WARNING,
+                    "nothing-preferred-served",
+                    result.name(),
+                    "no preferred transport and encoding is available, so every call counts as a downgrade in the"
+                            + " metrics; allowed calls still succeed",
+                    "Enable and allow HTTP/3 or gRPC for this endpoint, with the protobuf encoding."));
         } else if (!result.downgrades().isEmpty()) {
-            findings.add(PolicyErrors.downgradesAllowed(result));
+            findings.add(new Finding(
+                    Severity.INFO,
+                    "downgrade-allowed",
+                    result.name(),
+                    "allowed, and counted as downgrades: " + PolicyErrors.join(result.downgrades()),
+                    "To refuse them, restrict category " + result.category() + "."));
         }
         if (!result.refused().isEmpty()) {
-            findings.add(PolicyErrors.callsRefused(result));
+            findings.add(new Finding(
+                    Severity.INFO,
+                    "refused",
+                    result.name(),
+                    "calls are refused if they use " + PolicyErrors.join(result.refused()),
+                    ""));
         }
     }
 }

@@ -6,7 +6,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.transport.DowngradeHeader;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.NegotiatedTransport;
@@ -17,6 +19,7 @@ import io.omnirelay.transport.internal.ReflectionServices;
 import io.omnirelay.transport.policy.TransportPolicy.Verdict;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +110,7 @@ public final class PolicyGate implements ServerInterceptor {
             log.add(endpoint, way, reason, verdict == Verdict.FORBIDDEN, host(remote));
         }
         if (verdict == Verdict.FORBIDDEN) {
-            throw PolicyErrors.callForbidden(endpoint, way, currentPolicy.allowed(endpoint, now));
+            throw callForbidden(endpoint, way, currentPolicy.allowed(endpoint, now));
         }
     }
 
@@ -151,5 +154,15 @@ public final class PolicyGate implements ServerInterceptor {
                 observer.ended(way);
             }
         }
+    }
+
+    private static RegistryException callForbidden(String endpoint, Way way, List<Way> allowed) {
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.FORBIDDEN,
+                        "the transport policy does not allow " + way + " for " + endpoint,
+                        (allowed.isEmpty() ? "" : "Use one of " + PolicyErrors.join(allowed) + " instead. ")
+                                + "An operator can add an exception to the transport policy.")
+                .setApplied(Applied.APPLIED_NO)
+                .build());
     }
 }

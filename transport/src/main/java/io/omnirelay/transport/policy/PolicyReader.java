@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Parses a transport policy document from JSON. The document restricts the transports and encodings of endpoints
@@ -85,7 +86,11 @@ public final class PolicyReader {
         Map<String, Value> members = new TreeMap<>(json.getFieldsMap());
         members.keySet().forEach(name -> {
             if (!names.contains(name)) {
-                findings.add(PolicyErrors.unknownField(path, name, names));
+                findings.add(PolicyErrors.error(
+                        "malformed",
+                        path.isEmpty() ? name : path + "." + name,
+                        "unknown field",
+                        PolicyErrors.suggest(name, new TreeSet<>(names))));
             }
         });
     }
@@ -97,13 +102,14 @@ public final class PolicyReader {
             return elements;
         }
         if (value.getKindCase() != Value.KindCase.LIST_VALUE) {
-            findings.add(PolicyErrors.notAList(name));
+            findings.add(
+                    PolicyErrors.error("malformed", name, "the value is not a list", "Specify a list of objects."));
             return elements;
         }
         for (Value element : value.getListValue().getValuesList()) {
             String path = name + "[" + elements.size() + "]";
             if (element.getKindCase() != Value.KindCase.STRUCT_VALUE) {
-                findings.add(PolicyErrors.notAnObject(path));
+                findings.add(PolicyErrors.error("malformed", path, "the value is not an object", ""));
             }
             elements.add(new Element(path, element.getStructValue()));
         }
@@ -116,7 +122,7 @@ public final class PolicyReader {
             return "";
         }
         if (value.getKindCase() != Value.KindCase.STRING_VALUE) {
-            findings.add(PolicyErrors.notAString(element.path() + "." + name));
+            findings.add(PolicyErrors.error("malformed", element.path() + "." + name, "the value is not a string", ""));
         }
         return value.getStringValue();
     }
@@ -132,8 +138,18 @@ public final class PolicyReader {
             items.add(item.getStringValue());
         }
         if (value.getKindCase() != Value.KindCase.LIST_VALUE || items.contains("")) {
-            findings.add(PolicyErrors.notAStringList(element.path() + "." + name));
+            findings.add(notAStringList(element.path() + "." + name));
         }
         return items.stream().filter(item -> !item.isEmpty()).toList();
+    }
+
+    private static Finding notAStringList(String path) {
+        return PolicyErrors.error(
+                "malformed",
+                path,
+                "the value is not a list of non-empty strings",
+                path.endsWith(".encodings")
+                        ? "Specify a list such as [\"protobuf\", \"json\"]."
+                        : "Specify a list such as [\"http3\", \"grpc\"].");
     }
 }

@@ -73,7 +73,11 @@ final class PolicyValidator {
         if (entries.size() <= ENTRIES_MAX) {
             return true;
         }
-        findings.add(PolicyErrors.tooManyEntries(listName, entries.size()));
+        findings.add(PolicyErrors.error(
+                "too-many",
+                listName,
+                "the list has " + entries.size() + " entries, but at most " + ENTRIES_MAX + " are allowed",
+                "Merge or remove some entries."));
         return false;
     }
 
@@ -100,7 +104,14 @@ final class PolicyValidator {
                 .filter(encoding -> !category.encodings().contains(encoding))
                 .forEach(encoding -> disallowedLabels.add(encoding.label()));
         if (!disallowedLabels.isEmpty()) {
-            findings.add(PolicyErrors.widensDefault(category, disallowedLabels));
+            findings.add(PolicyErrors.error(
+                    "widens-default",
+                    category.name(),
+                    "the policy can only restrict this category of endpoints, and its defaults do not allow "
+                            + String.join(", ", disallowedLabels),
+                    category.exceptions()
+                            ? "Remove these values, and add an exception with an approver and an expiry time instead."
+                            : "Remove these values."));
         }
     }
 
@@ -118,13 +129,22 @@ final class PolicyValidator {
         int errorsBefore = errorCount();
         checkTarget(subject, deviation);
         if (deviation.approvedBy().isBlank()) {
-            findings.add(PolicyErrors.missingApprover(subject));
+            findings.add(PolicyErrors.error(
+                    "exception-incomplete",
+                    subject,
+                    "approvedBy is missing",
+                    "Specify the person who approved the exception."));
         }
         if (deviation.reason().isBlank()) {
-            findings.add(PolicyErrors.missingReason(subject));
+            findings.add(PolicyErrors.error(
+                    "exception-incomplete", subject, "reason is missing", "Specify why the exception is needed."));
         }
         if (deviation.transports().isEmpty() && deviation.encodings().isEmpty()) {
-            findings.add(PolicyErrors.emptyException(subject));
+            findings.add(PolicyErrors.error(
+                    "exception-incomplete",
+                    subject,
+                    "the exception lists no transports and no encodings",
+                    "Specify transports, encodings or both."));
         }
         Set<TransportKind> transports = parseTransports(subject, deviation.transports());
         Set<Encoding> encodings = parseEncodings(subject, deviation.encodings());
@@ -142,11 +162,21 @@ final class PolicyValidator {
 
     private void checkTarget(String subject, Deviation deviation) {
         if (deviation.endpoint().isEmpty() == deviation.category().isEmpty()) {
-            findings.add(PolicyErrors.invalidTarget(subject, deviation));
+            findings.add(PolicyErrors.error(
+                    "exception-incomplete",
+                    subject,
+                    deviation.endpoint().isEmpty()
+                            ? "the exception has neither an endpoint nor a category"
+                            : "the exception for " + deviation.endpoint() + " also has a category",
+                    "Specify either endpoint or category, but not both."));
         } else if (deviation.endpoint().isEmpty()) {
             findCategory(subject, deviation.category())
                     .filter(category -> !category.exceptions())
-                    .ifPresent(category -> findings.add(PolicyErrors.exceptionForbidden(subject, category)));
+                    .ifPresent(category -> findings.add(PolicyErrors.error(
+                            "exception-forbidden",
+                            subject,
+                            "category " + category.name() + " does not allow exceptions",
+                            "Remove the exception.")));
         } else {
             checkEndpoint(subject, deviation.endpoint());
         }
@@ -157,15 +187,34 @@ final class PolicyValidator {
         try {
             expires = OffsetDateTime.parse(deviation.expires()).toInstant();
         } catch (DateTimeParseException e) {
-            findings.add(PolicyErrors.invalidExpiry(subject, deviation));
+            findings.add(PolicyErrors.error(
+                    "exception-incomplete",
+                    subject,
+                    deviation.expires().isBlank()
+                            ? "expires is missing"
+                            : "expires is not a valid time: " + deviation.expires(),
+                    "Specify an RFC 3339 time, such as 2027-01-31T00:00:00Z."));
             return Optional.empty();
         }
         if (!expires.isAfter(now)) {
-            findings.add(PolicyErrors.expired(subject, deviation));
+            findings.add(PolicyErrors.error(
+                    "exception-expired",
+                    subject,
+                    "the exception for " + deviation.target() + " expired at " + deviation.expires(),
+                    "Remove it, or have " + deviation.approvedBy() + " approve a new expiry time."));
         } else if (expires.isAfter(now.plus(EXCEPTION_LIFETIME_MAX))) {
-            findings.add(PolicyErrors.expiresTooLate(subject));
+            findings.add(PolicyErrors.error(
+                    "exception-too-long",
+                    subject,
+                    "the exception expires more than " + EXCEPTION_LIFETIME_MAX.toDays() + " days from now",
+                    "Choose an earlier expiry time."));
         } else if (expires.isBefore(now.plus(EXPIRY_WARNING))) {
-            findings.add(PolicyErrors.expiresSoon(subject, deviation));
+            findings.add(new Finding(
+                    Severity.WARNING,
+                    "exception-expires-soon",
+                    subject,
+                    "the exception for " + deviation.target() + " expires at " + deviation.expires(),
+                    "Extend it, or calls that depend on it will be refused after that time."));
         }
         return Optional.of(expires);
     }
@@ -226,6 +275,11 @@ final class PolicyValidator {
 
     private void reportUnknown(
             Severity severity, String kind, String subject, String name, Collection<String> knownNames) {
-        findings.add(PolicyErrors.unknownName(severity, kind, subject, name, knownNames));
+        findings.add(new Finding(
+                severity,
+                "unknown-" + kind,
+                subject,
+                "no such " + kind + ": " + (name.length() > 64 ? name.substring(0, 64) + "…" : name),
+                PolicyErrors.suggest(name, knownNames)));
     }
 }

@@ -1,6 +1,7 @@
 package io.omnirelay.transport.rest;
 
 import io.grpc.Metadata;
+import io.meshkit.api.RegistryException;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
 import io.omnirelay.transport.grpc.wire.GrpcTimeout;
@@ -85,7 +86,8 @@ final class CallHeaders {
         if (timeoutHeader != null) {
             Duration timeout = parseDuration(timeoutHeader.trim());
             if (timeout == null || timeout.isNegative() || timeout.isZero()) {
-                throw RestErrors.invalidTimeout();
+                throw RegistryException.invalidField(
+                        TIMEOUT, "header \"" + TIMEOUT + "\" must be a duration above 0, such as 5s or 250ms", "");
             }
             return timeout;
         }
@@ -96,7 +98,10 @@ final class CallHeaders {
         try {
             return Duration.ofNanos(GrpcTimeout.parse(grpcTimeoutHeader));
         } catch (IllegalArgumentException e) {
-            throw RestErrors.invalidGrpcTimeout();
+            throw RegistryException.invalidField(
+                    GRPC_TIMEOUT,
+                    "header \"" + GRPC_TIMEOUT + "\" must be a number with a gRPC time unit, such as 5S or 250m",
+                    "");
         }
     }
 

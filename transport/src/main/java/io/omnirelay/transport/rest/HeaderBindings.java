@@ -52,7 +52,8 @@ record HeaderBindings(List<HeaderField> fields) {
                 try {
                     binding.path().set(request, decodeHeader(binding.header(), value));
                 } catch (IllegalArgumentException e) {
-                    throw RestErrors.invalidHeader(binding, e);
+                    throw RegistryException.invalidField(
+                            binding.path().jsonName(), "header \"" + binding.header() + "\" " + e.getMessage(), "");
                 }
             }
         }

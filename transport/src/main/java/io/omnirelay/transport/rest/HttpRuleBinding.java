@@ -166,17 +166,23 @@ final class HttpRuleBinding {
         try {
             path.set(request, value);
         } catch (IllegalArgumentException e) {
-            throw RestErrors.invalidPathVariable(path, e);
+            throw RegistryException.invalidField(
+                    path.jsonName(), "\"" + path.jsonName() + "\" in the path " + e.getMessage(), "");
         }
         if (bodyValue != null && !bodyValue.equals(path.read(request))) {
-            throw RestErrors.pathDiffersFromBody(path, value, bodyValue);
+            throw RegistryException.invalidField(
+                    path.jsonName(),
+                    "\"" + path.jsonName() + "\" is \"" + value + "\" in the path, but \"" + bodyValue
+                            + "\" in the body",
+                    "Omit the field from the body.");
         }
     }
 
     /** Parses the body into the request, and returns the fields that it mentions if they form an update mask. */
     private NamedFields readBody(Message.Builder request, byte[] content, Encoding encoding, boolean isPatch) {
         if (httpBinding.body().isEmpty()) {
-            throw RestErrors.unexpectedBody(httpBinding);
+            throw RegistryException.invalid(
+                    httpBinding.method() + " " + httpBinding.path().text() + " takes no body", "");
         }
         FieldPath bodyField = httpBinding.bodyField();
         if (bodyField == null) {
@@ -203,7 +209,10 @@ final class HttpRuleBinding {
         try {
             DeepMessages.merge(UnsafeByteOperations.unsafeWrap(content), builder);
         } catch (IOException e) {
-            throw RestErrors.malformedProtobuf(builder.getDescriptorForType(), e);
+            throw RegistryException.invalid(
+                    "the request body is not a valid "
+                            + builder.getDescriptorForType().getFullName() + ": " + e.getMessage(),
+                    "");
         }
     }
 

@@ -2,6 +2,8 @@ package io.omnirelay.transport.rest;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.json.Suggestions;
 import io.omnirelay.transport.transcoding.FieldPath;
 import io.omnirelay.transport.transcoding.ShortName;
 import java.util.HashMap;
@@ -59,10 +61,14 @@ final class QueryBinding {
             String name = decode(equalsIndex < 0 ? pair : pair.substring(0, equalsIndex));
             FieldPath path = byName.get(name);
             if (path == null) {
-                throw RestErrors.unknownParameter(name, suggestedNames);
+                throw RegistryException.invalidField(
+                        truncate(name),
+                        "unknown query parameter \"" + truncate(name) + "\"",
+                        Suggestions.hint(name, suggestedNames));
             }
             if (!seenFields.add(path) && !path.last().isRepeated()) {
-                throw RestErrors.repeatedParameter(name, path);
+                throw RegistryException.invalidField(
+                        path.jsonName(), "query parameter \"" + name + "\" is given twice; remove one", "");
             }
             String value = decode(equalsIndex < 0 ? "" : pair.substring(equalsIndex + 1));
             try {
@@ -70,7 +76,8 @@ final class QueryBinding {
                     path.set(request, element);
                 }
             } catch (IllegalArgumentException e) {
-                throw RestErrors.invalidParameter(name, path, e);
+                throw RegistryException.invalidField(
+                        path.jsonName(), "query parameter \"" + name + "\" " + e.getMessage(), "");
             }
         }
     }
@@ -89,7 +96,11 @@ final class QueryBinding {
         try {
             return PercentDecoder.decodeQuery(raw);
         } catch (IllegalArgumentException e) {
-            throw RestErrors.malformedQuery(e);
+            throw RegistryException.invalid("the query string " + e.getMessage(), "");
         }
+    }
+
+    private static String truncate(String text) {
+        return text.length() <= 64 ? text : text.substring(0, 64) + "…";
     }
 }

@@ -9,6 +9,7 @@ import io.grpc.SecurityLevel;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
@@ -142,7 +143,12 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
 
     @Override
     protected StatusRuntimeException deadlineExceeded() {
-        return RestErrors.deadlineExceeded(this);
+        return Errors.toGrpc(this.error(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the request did not complete before its deadline",
+                        "Retry later, or set a longer timeout with the header " + CallHeaders.TIMEOUT
+                                + ", up to the server's maximum.")
+                .build());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.omnirelay.transport.rest;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -17,6 +18,7 @@ import io.omnirelay.transport.http.Exchange;
 import io.omnirelay.transport.http.ExchangeHandler;
 import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.http.RequestHead;
+import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.AdmittedHandler;
 import io.omnirelay.transport.json.Suggestions;
 import java.time.Duration;
@@ -127,7 +129,7 @@ public final class RestDispatcher implements ExchangeHandler {
     private boolean acquireInFlightSlot(Exchange exchange) {
         AtomicLong connectionCalls = exchange.client().callsInFlight();
         if (!inFlight.tryBegin(connectionCalls)) {
-            reject(exchange, RestErrors.tooManyRequests());
+            reject(exchange, overloaded(OverloadMessages.TOO_MANY_REQUESTS));
             return false;
         }
         exchange.answered().thenRun(() -> inFlight.end(connectionCalls));
@@ -150,14 +152,22 @@ public final class RestDispatcher implements ExchangeHandler {
         try {
             match = router.find(head.method().equals("HEAD") ? "GET" : head.method(), head.path());
         } catch (IllegalArgumentException e) {
-            reject(exchange, RestErrors.malformedPath(e));
+            reject(exchange, Problem.of(400, ErrorCode.INVALID_REQUEST, "the request path " + e.getMessage(), ""));
             return;
         }
         HttpRuleBinding binding = match.target();
         if (binding != null) {
             dispatchRpc(exchange, binding, match.variables());
         } else if (match.allowedMethods().isEmpty()) {
-            reject(exchange, RestErrors.unknownPath(suggestPath(head.path())));
+            reject(
+                    exchange,
+                    Problem.of(
+                            404,
+                            ErrorCode.NOT_FOUND,
+                            "no resource exists at this path",
+                            suggestPath(head.path())
+                                    .map(path -> "Did you mean \"" + path + "\"?")
+                                    .orElse("See /openapi.json for the available paths.")));
         } else if (head.method().equals("OPTIONS")) {
             respondToOptions(exchange, match.allowedMethods());
         } else {
@@ -180,7 +190,7 @@ public final class RestDispatcher implements ExchangeHandler {
             try {
                 (admitted == null ? executor : admitted.executor()).execute(() -> routes.serve(restExchange, route));
             } catch (RejectedExecutionException e) {
-                restExchange.fail(RestErrors.notAccepting());
+                restExchange.fail(overloaded(OverloadMessages.NOT_ACCEPTING));
             }
         } else if (method.equals("OPTIONS")) {
             respondToOptions(exchange, route.methods());
@@ -195,7 +205,11 @@ public final class RestDispatcher implements ExchangeHandler {
         if (bodyEncoding == null && exchange.body().length > 0) {
             rejectUnsupportedMediaType(
                     exchange,
-                    RestErrors.unsupportedContentType(head.headers().get(HttpHeaderNames.CONTENT_TYPE)),
+                    Problem.of(
+                            415,
+                            ErrorCode.INVALID_REQUEST,
+                            "unsupported Content-Type \"" + head.headers().get(HttpHeaderNames.CONTENT_TYPE) + "\"",
+                            "Send " + MediaTypes.JSON + " or " + MediaTypes.PROTOBUF + "."),
                     head.method().equals("PATCH") ? HttpHeaderNames.ACCEPT_PATCH : HttpHeaderNames.ACCEPT,
                     head.method().equals("PATCH") ? PATCH_MEDIA_TYPES : BODY_MEDIA_TYPES);
             return;
@@ -204,7 +218,11 @@ public final class RestDispatcher implements ExchangeHandler {
         if (!contentEncoding.equalsIgnoreCase(IDENTITY) && exchange.body().length > 0) {
             rejectUnsupportedMediaType(
                     exchange,
-                    RestErrors.unsupportedContentEncoding(contentEncoding),
+                    Problem.of(
+                            415,
+                            ErrorCode.INVALID_REQUEST,
+                            "unsupported Content-Encoding \"" + contentEncoding + "\"",
+                            "Send the body uncompressed."),
                     HttpHeaderNames.ACCEPT_ENCODING,
                     IDENTITY);
             return;
@@ -217,7 +235,13 @@ public final class RestDispatcher implements ExchangeHandler {
             String supportedTypes = binding.isServerStreaming()
                     ? MediaTypes.EVENT_STREAM
                     : MediaTypes.JSON + " or " + MediaTypes.PROTOBUF;
-            reject(exchange, RestErrors.notAcceptable(supportedTypes));
+            reject(
+                    exchange,
+                    Problem.of(
+                            406,
+                            ErrorCode.INVALID_REQUEST,
+                            "this path supports none of the media types in the Accept header",
+                            "Set the Accept header to " + supportedTypes + "."));
             return;
         }
         @Nullable Duration timeout = timeout(head, binding);
@@ -294,7 +318,11 @@ public final class RestDispatcher implements ExchangeHandler {
 
     private void rejectMethod(Exchange exchange, Set<String> allowedMethods) {
         String allow = formatAllowHeader(allowedMethods);
-        Problem problem = RestErrors.methodNotAllowed(exchange.head().method(), allow);
+        Problem problem = Problem.of(
+                405,
+                ErrorCode.INVALID_REQUEST,
+                "method " + exchange.head().method() + " is not allowed for this path",
+                "Use one of " + allow + ".");
         HttpHeaders headers = DefaultHttpHeadersFactory.headersFactory().newHeaders();
         headers.set(HttpHeaderNames.ALLOW, allow);
         newRestExchange(exchange, Encoding.JSON, UNKNOWN).fail(problem, headers);
@@ -320,5 +348,9 @@ public final class RestDispatcher implements ExchangeHandler {
         }
         allMethods.add("OPTIONS");
         return String.join(", ", allMethods);
+    }
+
+    private static Problem overloaded(String message) {
+        return Problem.of(InFlight.overloaded(message), "", "");
     }
 }

@@ -3,6 +3,7 @@ package io.omnirelay.transport.rest;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -43,7 +44,13 @@ final class UnaryReply implements RestReply {
         // Clear the field: if this object is in the GC's old generation, it would keep the response alive.
         message = null;
         if (response == null) {
-            fail(Status.INTERNAL, RestErrors.noResponse(), trailers);
+            fail(
+                    Status.INTERNAL,
+                    RegistryException.of(
+                            ErrorCode.INTERNAL,
+                            "the server completed the request without a response",
+                            "This may be a bug in the node. Check its log."),
+                    trailers);
             return;
         }
         HttpHeaders responseHeaders = DefaultHttpHeadersFactory.headersFactory().newHeaders();

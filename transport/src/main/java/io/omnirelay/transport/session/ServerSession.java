@@ -6,7 +6,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.session.v1.SessionAnswer;
 import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionEnd;
@@ -127,7 +129,8 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     @Override
     public void onMessage(SessionFrame frame) {
         if (frame.getCallsCount() > limits.sessionFrameCallsMax()) {
-            fail(SessionErrors.tooManyCallsInFrame(limits.sessionFrameCallsMax()));
+            fail(Status.RESOURCE_EXHAUSTED.withDescription("the client sent more than " + limits.sessionFrameCallsMax()
+                    + " calls in one session frame; send at most " + limits.sessionFrameCallsMax() + " in each frame"));
             return;
         }
         if (frame.hasSettings() && frame.getSettings().getFrameBytesMax() > 0) {
@@ -202,7 +205,8 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             if (call.getId() > lastCallId) {
                 lastCallId = call.getId();
             } else {
-                rejection = SessionErrors.callIdOutOfOrder(call.getId());
+                rejection = Status.INVALID_ARGUMENT.withDescription(
+                        "call ID " + call.getId() + " must be greater than the previous call ID of the session");
             }
         }
         if (rejection != null) {
@@ -215,11 +219,13 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             rejection = status.getStatus();
             trailers = status.getTrailers();
         } else if (method == null) {
-            rejection = SessionErrors.unknownMethod(call.getMethod());
+            rejection = Status.UNIMPLEMENTED.withDescription("Method not found: " + call.getMethod());
         } else if (method.getMethodDescriptor().getType() != MethodType.UNARY) {
-            rejection = SessionErrors.streamingMethod(call.getMethod());
+            rejection = Status.UNIMPLEMENTED.withDescription(call.getMethod()
+                    + " is a streaming method, but a session supports only unary methods; call it directly");
         } else if (headerBytes > limits.headerBytesMax()) {
-            rejection = SessionErrors.metadataTooLarge(limits.headerBytesMax());
+            rejection = Status.RESOURCE_EXHAUSTED.withDescription(
+                    "the request metadata exceeds " + limits.headerBytesMax() + " bytes");
         }
         if (rejection != null || method == null) {
             enqueue(SessionServerCall.buildAnswer(
@@ -239,12 +245,16 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         int inFlight;
         synchronized (this) {
             if (draining) {
-                return SessionErrors.shuttingDown();
+                return new RegistryException(RegistryException.detail(
+                                ErrorCode.NO_QUORUM, "the node is shutting down", "Retry on another node.")
+                        .setApplied(Applied.APPLIED_NO)
+                        .build());
             }
             inFlight = calls.size();
         }
         if (inFlight >= limits.sessionCallsMax()) {
-            return SessionErrors.tooManyCalls(limits.sessionCallsMax());
+            return InFlight.overloaded("more than " + limits.sessionCallsMax()
+                    + " calls are in flight on this session (limits.session-calls-max)");
         }
         return null;
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.Status;
 import io.omnirelay.transport.DeepMessages;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,10 @@ public final class SessionPayload {
         try (InputStream bytes = marshaller.stream(message)) {
             return ByteString.readFrom(bytes);
         } catch (IOException e) {
-            throw SessionErrors.encodingFailed(e);
+            throw Status.INTERNAL
+                    .withDescription("failed to encode the gRPC message")
+                    .withCause(e)
+                    .asRuntimeException();
         }
     }
 
@@ -37,7 +41,10 @@ public final class SessionPayload {
                 return (T) DeepMessages.merge(bytes, protoMessage.newBuilderForType())
                         .build();
             } catch (IOException e) {
-                throw SessionErrors.malformedMessage(e);
+                throw Status.INTERNAL
+                        .withDescription("the message is not valid protobuf")
+                        .withCause(e)
+                        .asRuntimeException();
             }
         }
         return marshaller.parse(bytes.newInput());

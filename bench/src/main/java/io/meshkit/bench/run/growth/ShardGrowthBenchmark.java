@@ -1,6 +1,5 @@
 package io.meshkit.bench.run.growth;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.bench.run.loop.BenchmarkPlan;
 import io.meshkit.bench.run.loop.KeyLoader;
@@ -49,8 +48,7 @@ public final class ShardGrowthBenchmark {
         Driver largestDriver = context.driver(plan.shards().getLast());
         int existingShards = KeyLoader.countWritten(largestDriver, largestDriver.keys());
         if (existingShards > plan.shards().getFirst()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     String.format(
                             Locale.ROOT,
                             "namespace %s holds %,d shards of an earlier run, more than the first value of --shards",

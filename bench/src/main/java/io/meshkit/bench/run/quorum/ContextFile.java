@@ -1,6 +1,5 @@
 package io.meshkit.bench.run.quorum;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.StateLocation;
 import java.io.IOException;
@@ -30,10 +29,8 @@ final class ContextFile {
         String contextVariable = environment.get("OMNIRELAY_CONTEXT");
         if (contextVariable != null) {
             if (contextVariable.isBlank()) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        "the environment variable OMNIRELAY_CONTEXT is empty",
-                        "Set it to a path, or unset it.");
+                throw RegistryException.invalid(
+                        "the environment variable OMNIRELAY_CONTEXT is empty", "Set it to a path, or unset it.");
             }
             return resolveFile(Path.of(contextVariable));
         }
@@ -47,8 +44,7 @@ final class ContextFile {
             if (Files.exists(defaultFile)) {
                 return defaultFile;
             }
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     "no quorum is configured",
                     "Start one with `omnirelay quorum up`, or specify one with --context or OMNIRELAY_CONTEXT.");
         }

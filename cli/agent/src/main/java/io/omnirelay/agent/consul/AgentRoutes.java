@@ -85,7 +85,7 @@ final class AgentRoutes {
         ServiceDefinition definition;
         try {
             if (id.equals(Registration.HOST_ID)) {
-                throw ConsulErrors.reservedServiceId(id);
+                throw ApiException.invalid("The service ID " + id + " is reserved. Use another one.");
             }
             definition = ServiceDefinition.parse(Fields.parse(request.body()));
             verify(definition, replacesChecks);
@@ -141,7 +141,7 @@ final class AgentRoutes {
         String serviceId = fields.text("ServiceID", Registration.HOST_ID);
         String name = fields.text("Name");
         if (name.isEmpty()) {
-            throw ConsulErrors.missingCheckName();
+            throw ApiException.invalid("A check needs a Name.");
         }
         boolean replacesChecks = false;
         ServiceDefinition definition;
@@ -170,10 +170,11 @@ final class AgentRoutes {
     private Reply maintenance(Request request, String id) throws InterruptedException {
         String reason = request.value("reason").isEmpty() ? "No reason was given." : request.value("reason");
         if (request.value("enable").isEmpty()) {
-            throw ConsulErrors.missingEnableParameter();
+            throw ApiException.invalid("Pass enable=true or enable=false to turn maintenance mode on or off.");
         }
         if (reason.length() > REASON_CHARS_MAX) {
-            throw ConsulErrors.maintenanceReasonTooLong(REASON_CHARS_MAX);
+            throw ApiException.invalid(
+                    "The reason for maintenance can have at most " + REASON_CHARS_MAX + " characters.");
         }
         boolean isEnabled = request.flag("enable");
         return finish(

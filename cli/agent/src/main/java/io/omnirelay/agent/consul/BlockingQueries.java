@@ -1,5 +1,7 @@
 package io.omnirelay.agent.consul;
 
+import io.meshkit.api.internal.Quantities;
+import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.Reply;
 import io.omnirelay.agent.consul.http.Request;
 import java.time.Duration;
@@ -48,7 +50,7 @@ final class BlockingQueries {
             throws InterruptedException {
         String index = request.value("index");
         if (!index.matches("\\d{0,20}")) {
-            throw ConsulErrors.invalidIndex();
+            throw ApiException.invalid("The parameter index must be a whole number.");
         }
         Duration wait = GoDuration.parse("wait", request.value("wait"));
         Duration maxStale = GoDuration.parse("max_stale", request.value("max_stale"));
@@ -59,7 +61,11 @@ final class BlockingQueries {
         }
         Duration staleness = catalog.staleness();
         if (request.has("consistent") ? !staleness.isZero() : !maxStale.isZero() && staleness.compareTo(maxStale) > 0) {
-            throw ConsulErrors.tooStale(staleness);
+            throw new ApiException(
+                    500,
+                    "The agent's cached data has been stale for " + Quantities.format(staleness)
+                            + ", which the request's consistent or max_stale parameter does not allow. Retry later, or"
+                            + " omit the parameter.");
         }
         rendering.acquire();
         try {
@@ -76,7 +82,8 @@ final class BlockingQueries {
     private <T> Indexed<T> awaitChange(Request request, Source<T> source, long index, Duration wait)
             throws InterruptedException {
         if (!open.tryAcquire()) {
-            throw ConsulErrors.tooManyBlockingQueries(OPEN_MAX);
+            throw new ApiException(
+                    429, "This agent has reached its limit of " + OPEN_MAX + " blocking queries. Retry later.");
         }
         try {
             long endNanos = System.nanoTime() + Math.min(wait.toNanos(), WAIT_MAX.toNanos());

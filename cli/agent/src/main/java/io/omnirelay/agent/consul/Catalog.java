@@ -1,6 +1,7 @@
 package io.omnirelay.agent.consul;
 
 import io.meshkit.v1.Peer;
+import io.omnirelay.agent.consul.http.ApiException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,13 +69,17 @@ final class Catalog {
 
     Indexed<List<Instance>> instances(String name) throws InterruptedException {
         if (name.length() > ServiceDefinition.NAME_CHARS_MAX) {
-            throw ConsulErrors.queriedNameTooLong(ServiceDefinition.NAME_CHARS_MAX);
+            throw ApiException.invalid(
+                    "The service name is too long. The limit is " + ServiceDefinition.NAME_CHARS_MAX + " characters.");
         }
         boolean isLoaded = registry.awaitLoaded();
         ServiceView view = view(name);
         Indexed<List<Instance>> instances = read(view);
         if (instances.value().isEmpty() && registry.isIncomplete(name)) {
-            throw ConsulErrors.cacheFull(name);
+            throw new ApiException(
+                    500,
+                    "The agent's cache is full, so it cannot list the service " + name
+                            + ". See the agent's log for the cause.");
         }
         requireKnown(instances.value().isEmpty(), isLoaded, view.lacksConsul());
         return instances;
@@ -94,7 +99,10 @@ final class Catalog {
                         .forEach(instances::add);
                 bytes += view.heapBytes();
                 if (bytes > VIEW_BYTES_MAX) {
-                    throw ConsulErrors.catalogTooLarge(VIEW_BYTES_MAX);
+                    throw new ApiException(
+                            500,
+                            "The instances of all services exceed " + (VIEW_BYTES_MAX >> 20)
+                                    + " MiB. Request one service at a time.");
                 }
             }
             Indexed<List<Instance>> answer = Indexed.after(all, instances);
@@ -199,7 +207,11 @@ final class Catalog {
 
     private static void requireKnown(boolean isEmpty, boolean isRegistryLoaded, boolean lacksConsul) {
         if (isEmpty && (!isRegistryLoaded || lacksConsul)) {
-            throw ConsulErrors.catalogNotLoaded(isRegistryLoaded ? "the old Consul agent" : "the registry");
+            throw new ApiException(
+                    500,
+                    "The agent has not yet loaded the catalog from "
+                            + (isRegistryLoaded ? "the old Consul agent" : "the registry")
+                            + ". Retry later, or see the agent's log for the cause.");
         }
     }
 }

@@ -4,6 +4,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.omnirelay.agent.consul.Instance.Check;
 import io.omnirelay.agent.consul.Instance.Node;
+import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.Reply;
 import io.omnirelay.agent.consul.http.Request;
 import io.omnirelay.agent.consul.http.Route;
@@ -140,7 +141,8 @@ final class CatalogRoutes {
 
     private Reply nodeChecks(Request request, String name) throws InterruptedException {
         if (settings.oldConsul() != null && instancesOn(name).value().isEmpty()) {
-            throw ConsulErrors.nodeWithoutInstances();
+            throw ApiException.unsupported(
+                    "Listing the checks of a node that has no service instances is not supported.");
         }
         return checks(request, () -> instancesOn(name), _ -> true);
     }

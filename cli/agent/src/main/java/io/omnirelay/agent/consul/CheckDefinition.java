@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.util.Durations;
 import io.meshkit.v1.ProbeSpec;
 import io.omnirelay.agent.consul.Instance.Check;
+import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.supervise.HealthChecks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,27 +55,30 @@ record CheckDefinition(
     static CheckDefinition parse(JsonElement json, String defaultId, String defaultName) {
         Fields fields = new Fields(json);
         if (Stream.of("Args", "ScriptArgs", "Script").anyMatch(fields::isSet)) {
-            throw ConsulErrors.scriptCheck();
+            throw ApiException.invalid(
+                    "Script checks are refused over HTTP, because any caller could run commands. Define the service"
+                            + " with a command check in the agent's services file (--file).");
         }
         Alias alias = new Alias(fields.text("AliasNode"), fields.text("AliasService"));
         boolean isAlias = fields.isSet("AliasNode") || fields.isSet("AliasService");
         String type =
                 TYPES.stream().filter(fields::isSet).findFirst().orElse("alias").toLowerCase(Locale.ROOT);
         if (isAlias != type.equals("alias")) {
-            throw ConsulErrors.missingCheckType(TYPES);
+            throw ApiException.invalid("A check needs either an alias (AliasService or AliasNode) or one of the fields "
+                    + String.join(", ", TYPES) + ", but not both. Script checks are not supported.");
         }
         String id = fields.text("CheckID", fields.text("ID", defaultId));
         if (isReserved(id) || id.startsWith(maintenanceId(""))) {
-            throw ConsulErrors.reservedCheckId(id);
+            throw ApiException.invalid("The check id " + id + " is reserved. Use another CheckID.");
         }
         String status = requireStatus(fields.text("Status", Instance.CRITICAL));
         Duration ttl = fields.duration("TTL");
         Duration deregisterAfter = fields.duration("DeregisterCriticalServiceAfter");
         if (type.equals("ttl") && (ttl.isZero() || fields.isSet("Interval"))) {
-            throw ConsulErrors.invalidTtlCheck();
+            throw ApiException.invalid("A TTL check needs a TTL above zero, and cannot have an Interval.");
         }
         if (!ttl.isZero() && TYPES.stream().filter(fields::isSet).count() > 1) {
-            throw ConsulErrors.ttlCheckWithTarget();
+            throw ApiException.invalid("A check with a TTL cannot also have a target such as HTTP, TCP or GRPC.");
         }
         int failuresBeforeCritical = fields.number("FailuresBeforeCritical");
         CheckDefinition definition = new CheckDefinition(
@@ -107,7 +111,7 @@ record CheckDefinition(
 
     static String requireStatus(String status) {
         if (!List.of(Instance.PASSING, Instance.WARNING, Instance.CRITICAL).contains(status)) {
-            throw ConsulErrors.invalidCheckStatus();
+            throw ApiException.invalid("The Status of a check must be passing, warning or critical.");
         }
         return status;
     }
@@ -133,7 +137,7 @@ record CheckDefinition(
         Duration interval = fields.duration("Interval");
         Duration timeout = fields.duration("Timeout");
         if (interval.isZero()) {
-            throw ConsulErrors.missingInterval(type);
+            throw ApiException.invalid("A check of the type " + type + " needs an Interval.");
         }
         try {
             ProbeSpec.Builder probe = ProbeSpec.newBuilder()
@@ -167,7 +171,7 @@ record CheckDefinition(
             return HealthChecks.withDefaults(List.of(spec), ProbeSpec.getDefaultInstance())
                     .getFirst();
         } catch (IllegalArgumentException e) {
-            throw ConsulErrors.invalidCheck(e);
+            throw ApiException.invalid("Invalid check: " + e.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.omnirelay.agent.consul;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.omnirelay.agent.consul.http.ApiException;
@@ -97,8 +98,12 @@ public final class ConsulApi implements AutoCloseable {
                 api.close();
             }
             throw e instanceof BindException
-                    ? ConsulErrors.apiBindFailed(settings, e)
-                    : ConsulErrors.unusableDirectory(settings.directory(), e);
+                    ? apiBindFailed(settings, e)
+                    : RegistryException.of(
+                            ErrorCode.PRECONDITION_FAILED,
+                            "cannot use the directory " + settings.directory() + ": " + FileErrors.reason(e),
+                            "Each agent needs a writable --consul-data directory and a --consul-node of its own.",
+                            e);
         }
     }
 
@@ -158,7 +163,7 @@ public final class ConsulApi implements AutoCloseable {
         Route route = routes.stream()
                 .filter(each -> each.matches(request))
                 .findFirst()
-                .orElseThrow(() -> ConsulErrors.unsupportedEndpoint(request));
+                .orElseThrow(() -> unsupportedEndpoint(request));
         if (oldConsul == null && route.method().equals("GET")) {
             registry.requireAccepted();
         }
@@ -214,5 +219,19 @@ public final class ConsulApi implements AutoCloseable {
             log.accept("failed to unlock " + settings.directory() + "; the lock is released when this process"
                     + " exits: " + FileErrors.reason(e));
         }
+    }
+
+    private static RegistryException apiBindFailed(ConsulSettings settings, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "cannot serve the Consul API on " + settings + ": " + cause.getMessage(),
+                "Set --consul-api to an address of this machine and a free port. If Consul is using this port, move"
+                        + " Consul to another one, as docs/guides/consul.md describes.",
+                cause);
+    }
+
+    private static ApiException unsupportedEndpoint(Request request) {
+        // Not 404, which clients of the key-value store take to mean that a key does not exist.
+        return ApiException.unsupported(501, PassedRequests.kindOf(request) + " is not supported.");
     }
 }

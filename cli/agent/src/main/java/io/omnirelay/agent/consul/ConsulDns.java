@@ -1,5 +1,7 @@
 package io.omnirelay.agent.consul;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.dns.DnsListener;
 import io.meshkit.dns.DnsResponder;
 import io.omnirelay.agent.consul.http.PassedRequests;
@@ -67,7 +69,12 @@ final class ConsulDns implements AutoCloseable {
             listener = DnsListener.start(
                     address.getHostString(), address.getPort(), CONNECTIONS_MAX, workers, this::respond);
         } catch (IOException e) {
-            throw ConsulErrors.dnsBindFailed(e);
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "cannot serve Consul's DNS names: " + e.getMessage(),
+                    "Set --consul-dns to an address of this machine and a free port (one below 1024 may need root). If"
+                            + " Consul is using this port, restart Consul with -dns-port 18600.",
+                    e);
         }
     }
 

@@ -31,7 +31,7 @@ final class Fields {
 
     Fields(JsonElement element) {
         if (!(element instanceof JsonObject given)) {
-            throw ConsulErrors.notAnObject();
+            throw ApiException.invalid("Expected a JSON object.");
         }
         object = given;
         given.asMap().forEach((name, value) -> {
@@ -45,7 +45,7 @@ final class Fields {
         try {
             return JsonTrees.parse(text);
         } catch (JsonParseException e) {
-            throw ConsulErrors.invalidJson(e);
+            throw ApiException.invalid("The body is not valid JSON: " + e.getMessage());
         }
     }
 
@@ -57,7 +57,7 @@ final class Fields {
         readNames.add(normalize(name));
         JsonElement value = values.getOrDefault(normalize(name), empty);
         if (!hasType.test(value)) {
-            throw ConsulErrors.wrongFieldType(name, type);
+            throw ApiException.invalid("The field " + name + " must be " + type + ".");
         }
         return value;
     }
@@ -107,7 +107,7 @@ final class Fields {
 
     static List<String> texts(String name, Collection<JsonElement> elements) {
         if (!elements.stream().allMatch(Fields::isText)) {
-            throw ConsulErrors.valuesNotStrings(name);
+            throw ApiException.invalid("The values in " + name + " must be strings.");
         }
         return elements.stream().map(JsonElement::getAsString).toList();
     }
@@ -145,7 +145,7 @@ final class Fields {
     void allowOnly(String value, String... names) {
         for (String name : names) {
             if (!text(name, value).equals(value)) {
-                throw ConsulErrors.unsupportedFieldValue(name, value);
+                throw ApiException.unsupported("The field " + name + " can only be " + value + ".");
             }
         }
     }
@@ -154,7 +154,7 @@ final class Fields {
     void refuseOthers() {
         for (String name : object.keySet()) {
             if (!readNames.contains(normalize(name)) && isSet(name)) {
-                throw ConsulErrors.unsupportedField(name);
+                throw ApiException.unsupported("The field " + name + " is not supported. Omit it.");
             }
         }
     }

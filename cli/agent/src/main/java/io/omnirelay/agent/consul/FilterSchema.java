@@ -2,6 +2,7 @@ package io.omnirelay.agent.consul;
 
 import com.google.gson.JsonObject;
 import io.omnirelay.agent.consul.filter.FilterParser;
+import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.Request;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ enum FilterSchema {
         try {
             return step.get();
         } catch (IllegalArgumentException e) {
-            throw ConsulErrors.invalidFilter(e);
+            throw ApiException.unsupported("Cannot apply the filter: " + e.getMessage() + ".");
         }
     }
 

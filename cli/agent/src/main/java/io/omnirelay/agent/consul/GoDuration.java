@@ -1,5 +1,6 @@
 package io.omnirelay.agent.consul;
 
+import io.omnirelay.agent.consul.http.ApiException;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,7 +21,7 @@ final class GoDuration {
         Matcher term = TERM.matcher(text);
         for (int start = 0; start < text.length(); start = term.end()) {
             if (text.length() > CHARS_MAX || !term.region(start, text.length()).lookingAt()) {
-                throw ConsulErrors.invalidDuration(field);
+                throw ApiException.invalid(field + " must be a duration with a unit, such as 10s or 1m30s.");
             }
             nanos += Double.parseDouble(term.group(1))
                     * switch (term.group(2)) {

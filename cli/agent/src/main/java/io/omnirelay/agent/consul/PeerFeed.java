@@ -1,5 +1,6 @@
 package io.omnirelay.agent.consul;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.Watch;
@@ -55,7 +56,10 @@ final class PeerFeed implements WatchListener, AutoCloseable {
         }
         while (!syncedOrEnded.await(silenceMax.toMillis(), TimeUnit.MILLISECONDS)) {
             if (!hasProgressed.getAndSet(false)) {
-                throw ConsulErrors.peerWatchTimedOut();
+                throw RegistryException.of(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "timed out while loading the list of peers",
+                        "To check the quorum, run: omnirelay quorum status");
             }
         }
         if (failure != null) {

@@ -14,6 +14,7 @@ import io.meshkit.v1.PeerDown;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.omnirelay.agent.consul.http.ApiException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,7 +71,10 @@ final class PeerPublisher implements AutoCloseable {
             send(client, request.build());
         } catch (RegistryException e) {
             if (!e.code().retryable()) {
-                throw ConsulErrors.registrationRejected(peer.getRole(), e);
+                throw new ApiException(
+                        e.code() == ErrorCode.INVALID_REQUEST ? 400 : 403,
+                        "The registry rejected this agent's registration of the service " + peer.getRole() + ": "
+                                + e.detail().getMessage());
             }
         }
     }

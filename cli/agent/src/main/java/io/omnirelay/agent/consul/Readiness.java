@@ -79,8 +79,8 @@ final class Readiness {
     private Reply toReturn(Request request) throws InterruptedException {
         List<String> problems = mirror != null && mirror.hasCopiedNode()
                 ? List.of()
-                : List.of(
-                        "Consul does not have this host's state. Start the agent with --consul-old-agent, and see its log.");
+                : List.of("Consul does not have this host's state. Start the agent with --consul-old-agent, and see its"
+                        + " log.");
         return report(request, instances(Readiness::withConsulAlone), problems, List.of());
     }
 
@@ -124,7 +124,8 @@ final class Readiness {
             }
         }
         if (!catalog.staleness().isZero()) {
-            throw ConsulErrors.sourceUnreachable();
+            throw new ApiException(
+                    500, "The registry or the old Consul agent is unreachable. See the agent's log for the cause.");
         }
         return reasons;
     }
@@ -158,7 +159,8 @@ final class Readiness {
         }
         if (!registry.mayDiscover(service)) {
             return "This agent's credential may not discover " + service
-                    + ". Grant that with omnirelay mesh access grant NAME --as service --role ROLE --calls SERVICES --context-out DIR.";
+                    + ". Grant that with omnirelay mesh access grant NAME --as service --role ROLE --calls SERVICES"
+                    + " --context-out DIR.";
         }
         if (!instance.hasCheck(Listing.NODE_CHECK.id())) {
             return "It was written directly to Consul's catalog. Register it with an agent, and remove that entry.";
@@ -184,7 +186,8 @@ final class Readiness {
         }
         return consuls == null || ours.origin() != Origin.ATTACHED_AGENT
                 ? List.of(
-                        "Consul has no current copy of it. Start its host's agent with --consul-old-agent, and see its log.")
+                        "Consul has no current copy of it. Start its host's agent with --consul-old-agent, and see its"
+                                + " log.")
                 : differences(ours, consuls);
     }
 
@@ -246,24 +249,24 @@ final class Readiness {
                 withoutGenerated(settings.nodeMeta()),
                 withoutGenerated(self.textMap("Meta")));
         if (details.isSet("Watches")) {
-            problems.add(
-                    "Consul has watches, which bypass this agent. Run each with 'consul watch' against this agent, which supports only watches of services, nodes and checks, and remove them from"
-                            + " Consul's settings.");
+            problems.add("Consul has watches, which bypass this agent. Run each with 'consul watch' against this agent,"
+                    + " which supports only watches of services, nodes and checks, and remove them from"
+                    + " Consul's settings.");
         }
         if (details.isSet("HTTPSAddrs")
                 || details.texts("HTTPAddrs").stream().anyMatch(address -> address.startsWith("unix:"))) {
-            problems.add(
-                    "Consul listens on " + (details.isSet("HTTPSAddrs") ? "HTTPS" : "a Unix socket")
-                            + ". Clients that connect there bypass this agent."
-                            + " Point them at this agent, which serves only plain HTTP over TCP, and remove that listener from Consul.");
+            problems.add("Consul listens on " + (details.isSet("HTTPSAddrs") ? "HTTPS" : "a Unix socket")
+                    + ". Clients that connect there bypass this agent."
+                    + " Point them at this agent, which serves only plain HTTP over TCP, and remove that"
+                    + " listener from Consul.");
         }
         ConsulSettings.Dns dns = settings.dns();
         if (!details.isSet("DNSAddrs")) {
             return problems;
         }
         if (dns == null) {
-            problems.add(
-                    "Consul serves DNS, but this agent does not. Pass --consul-dns, or start Consul with -dns-port -1.");
+            problems.add("Consul serves DNS, but this agent does not. Pass --consul-dns, or start Consul with"
+                    + " -dns-port -1.");
             return problems;
         }
         compare(

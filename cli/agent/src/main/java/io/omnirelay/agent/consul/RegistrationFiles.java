@@ -72,7 +72,8 @@ final class RegistrationFiles implements AutoCloseable {
                     : definition.checks().stream()
                             .filter(each -> each.id().equals(state.id()))
                             .findFirst()
-                            .orElseThrow(() -> ConsulErrors.savedCheckUndefined(state.id()));
+                            .orElseThrow(() -> ApiException.invalid("The saved check " + state.id()
+                                    + " has no definition. Register its service again."));
             checks.add(new LocalCheck(check, state, Instant.parse(new Fields(json).text("ReportedAt"))));
         }
         return new Saved(

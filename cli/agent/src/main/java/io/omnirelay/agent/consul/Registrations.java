@@ -137,19 +137,22 @@ final class Registrations implements AutoCloseable {
         for (CheckDefinition check : request.checks()) {
             CheckDefinition.Alias alias = check.alias();
             if (alias != null && !alias.node().isEmpty() && !alias.node().equalsIgnoreCase(node.name())) {
-                throw ConsulErrors.aliasOfOtherNode(node.name());
+                throw ApiException.unsupported(
+                        "The field AliasNode must be empty or this agent's node, " + node.name() + ".");
             }
             checks.put(check.id(), check);
         }
         ServiceDefinition combined = new ServiceDefinition(request.service(), List.copyOf(checks.values()));
         if (checks.size() > CHECKS_MAX) {
-            throw ConsulErrors.tooManyChecks(CHECKS_MAX);
+            throw ApiException.invalid("A service can have at most " + CHECKS_MAX + " checks.");
         }
         if (PeerRecords.ascii(combined.toJson().toString()).length() > DEFINITION_CHARS_MAX) {
-            throw ConsulErrors.definitionTooLarge();
+            throw ApiException.invalid("A service's definition, with its checks, can have at most 64 KiB of JSON.");
         }
         if (byId.size() > SERVICES_MAX && !byId.containsKey(id)) {
-            throw ConsulErrors.tooManyServices(SERVICES_MAX);
+            throw new ApiException(
+                    429,
+                    "This agent has reached its limit of " + SERVICES_MAX + " services. Deregister unused services.");
         }
         return combined;
     }
@@ -233,7 +236,8 @@ final class Registrations implements AutoCloseable {
         return ownerOf(checkId).map(registration -> {
             LocalCheck check = Objects.requireNonNull(registration.checks().get(checkId));
             if (check.definition().ttl().isZero()) {
-                throw ConsulErrors.notTtlCheck(checkId);
+                throw ApiException.invalid(
+                        "The check " + checkId + " is not a TTL check. Only TTL checks accept status updates.");
             }
             registration.markWritten();
             check.report(status, output, Instant.now());
@@ -367,7 +371,10 @@ final class Registrations implements AutoCloseable {
             Optional<List<Check>> inConsul = lastInConsul(definition.service().id());
             files.save(definition, checks, inConsul, isRemoved);
         } catch (IOException e) {
-            throw ConsulErrors.saveFailed(e);
+            throw new ApiException(
+                    500,
+                    "The agent cannot save the registration: " + FileErrors.describe(e)
+                            + ". Check that its --consul-data directory is writable and has free space.");
         }
     }
 

@@ -14,6 +14,7 @@ import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
+import io.omnirelay.agent.consul.http.ApiException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -108,7 +109,11 @@ final class RegistryCache implements AutoCloseable {
     void requireAccepted() {
         String reason = refusal;
         if (reason != null) {
-            throw ConsulErrors.credentialRejected(reason);
+            throw new ApiException(
+                    403,
+                    "The registry rejected this agent's credential: " + reason
+                            + ". Have an administrator run 'omnirelay mesh access grant NAME --as service --role"
+                            + " SERVICES --context-out DIR', and restart the agent with --context DIR.");
         }
     }
 
@@ -235,7 +240,7 @@ final class RegistryCache implements AutoCloseable {
         WhoAmIResponse caller =
                 client.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), patient);
         if (caller.getScopesCount() + caller.getRightsCount() == 0) {
-            throw ConsulErrors.noPermissions();
+            throw RegistryException.of(ErrorCode.FORBIDDEN, "the credential has no permissions", "");
         }
         Set<String> roles = discoverableRoles(caller);
         if (!roles.isEmpty()) {

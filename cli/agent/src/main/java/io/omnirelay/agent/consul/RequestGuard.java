@@ -1,5 +1,6 @@
 package io.omnirelay.agent.consul;
 
+import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.consul.http.Request;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -18,26 +19,33 @@ final class RequestGuard {
         // A browser sends "none" only for an address that its user has typed.
         if (request.headers().containsKey("origin")
                 || !List.of("", "none").contains(request.header("sec-fetch-site"))) {
-            throw ConsulErrors.browserRequest();
+            throw new ApiException(403, "Requests from web pages are not allowed. Use a Consul client or curl.");
         }
         if (!settings.token().isEmpty()) {
             if (!MessageDigest.isEqual(
                     token(request).getBytes(StandardCharsets.UTF_8),
                     settings.token().getBytes(StandardCharsets.UTF_8))) {
-                throw ConsulErrors.wrongToken();
+                throw new ApiException(
+                        403,
+                        "Permission denied. Send the token from the agent's --consul-token-file in the header"
+                                + " X-Consul-Token.");
             }
         } else if (request.headers().containsKey("host")
                 && !LOCAL_HOST.matcher(request.header("host")).matches()) {
             // A web page can make its own host name resolve to the loopback address (DNS rebinding).
             // Browsers always send the header, unlike some clients of HTTP/1.0.
-            throw ConsulErrors.hostNameNotAllowed();
+            throw new ApiException(
+                    403,
+                    "This agent has no token, so it accepts only localhost or an IP address in the Host header. To use"
+                            + " a host name, start the agent with --consul-token-file.");
         }
         for (String datacenter : request.values("dc")) {
             // The endpoints of the agent itself ignore the datacenter.
             if (!request.path().startsWith("/v1/agent/")
                     && !datacenter.isEmpty()
                     && !datacenter.equalsIgnoreCase(settings.datacenter())) {
-                throw ConsulErrors.otherDatacenter(settings.datacenter());
+                throw ApiException.unsupported("This agent serves only the datacenter " + settings.datacenter()
+                        + ". Omit the parameter dc, or call an agent in the other datacenter.");
             }
         }
         boolean isDefault = Stream.of(
@@ -47,7 +55,8 @@ final class RequestGuard {
                         request.header("x-consul-partition"))
                 .allMatch(name -> name.isEmpty() || name.equals("default"));
         if (!isDefault) {
-            throw ConsulErrors.namespacesUnsupported();
+            throw ApiException.unsupported(
+                    "Consul's namespaces and partitions are not supported. Omit them from the request.");
         }
     }
 

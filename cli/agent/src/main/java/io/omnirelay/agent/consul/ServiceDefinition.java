@@ -30,7 +30,7 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
                 .toList();
         // Even an empty object asks for a sidecar.
         if (new Fields(fields.object("Connect")).has("SidecarService")) {
-            throw ConsulErrors.sidecarUnsupported();
+            throw ApiException.invalid("Connect sidecars are not supported. Remove Connect.SidecarService.");
         }
         fields.allowOnly("default", "Namespace", "Partition");
         fields.ignore("Token");
@@ -45,40 +45,44 @@ record ServiceDefinition(Service service, List<CheckDefinition> checks) {
 
     private static void validate(Service service) {
         if (service.name().isBlank()) {
-            throw ConsulErrors.missingServiceName();
+            throw ApiException.invalid("The service needs a Name.");
         }
         if (service.name().length() > NAME_CHARS_MAX || service.id().length() > NAME_CHARS_MAX) {
-            throw ConsulErrors.nameOrIdTooLong(NAME_CHARS_MAX);
+            throw ApiException.invalid("The Name and the ID can have at most " + NAME_CHARS_MAX + " characters.");
         }
         if (service.port() > UINT16_MAX) {
-            throw ConsulErrors.invalidPort();
+            throw ApiException.invalid("The Port must be from 0 to 65535.");
         }
         if (List.of("0.0.0.0", "::", "[::]").contains(service.address())) {
-            throw ConsulErrors.wildcardAddress();
+            throw ApiException.invalid("The Address cannot be a wildcard. Omit it to use the address of this host.");
         }
         for (String field : List.of("Kind", "Proxy", "Connect", "Ports")) {
             if (service.extras().has(field)) {
-                throw ConsulErrors.unsupportedServiceField(field);
+                throw ApiException.invalid(
+                        "The field " + field + " is not supported. Remove it from the service definition.");
             }
         }
         Weights weights = service.weights();
         if (weights.passing() < 1 || Math.max(weights.passing(), weights.warning()) > UINT16_MAX) {
-            throw ConsulErrors.invalidWeights();
+            throw ApiException.invalid("In Weights, Passing must be from 1 to 65535, and Warning from 0 to 65535.");
         }
         if (service.meta().size() > META_MAX) {
-            throw ConsulErrors.tooManyMetaEntries(META_MAX);
+            throw ApiException.invalid("Meta can have at most " + META_MAX + " entries.");
         }
         service.meta().forEach((key, value) -> {
             if (!key.matches("[\\w-]{1,128}")) {
-                throw ConsulErrors.invalidMetaKey();
+                throw ApiException.invalid(
+                        "A key in Meta must be 1 to 128 letters, digits, hyphens or underscores. Dots are not"
+                                + " allowed.");
             }
             if (value.length() > META_VALUE_CHARS_MAX) {
-                throw ConsulErrors.metaValueTooLong(key, META_VALUE_CHARS_MAX);
+                throw ApiException.invalid(
+                        "The value of " + key + " in Meta can have at most " + META_VALUE_CHARS_MAX + " characters.");
             }
         });
         for (JsonElement tagged : service.taggedAddresses().asMap().values()) {
             if (!isAddress(new Fields(tagged))) {
-                throw ConsulErrors.invalidTaggedAddress();
+                throw ApiException.invalid("Each of the TaggedAddresses needs an Address and a valid Port.");
             }
         }
     }

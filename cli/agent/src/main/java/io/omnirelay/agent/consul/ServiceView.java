@@ -5,6 +5,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.omnirelay.agent.consul.Instance.Check;
 import io.omnirelay.agent.consul.Instance.Origin;
+import io.omnirelay.agent.consul.http.ApiException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,11 @@ final class ServiceView {
     /** Returns both sources of the last read, or fails if Consul has not answered it. */
     synchronized Sources sources() {
         if (oldConsul != null && !isConsulCurrent) {
-            throw ConsulErrors.oldConsulReadFailed(name);
+            throw new ApiException(
+                    500,
+                    "Failed to read the service " + name
+                            + " from the old Consul agent. Check that Consul is running, and that the token in"
+                            + " --consul-old-token-file may read the service.");
         }
         return new Sources(byKey(fromRegistry), byKey(consulInstances()), listing.hasRecord());
     }

@@ -1,5 +1,6 @@
 package io.omnirelay.agent.process;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.agent.process.Launch.Mode;
 import io.omnirelay.agent.process.ProcessTable.Entry;
@@ -79,7 +80,9 @@ public final class ProcessTree implements AutoCloseable {
 
     private static ResolvedCommand resolveIfTrackable(List<String> command) {
         if (!ProcessTable.procMatchesPidNamespace()) {
-            throw ProcessErrors.foreignProcMount();
+            throw RegistryException.invalid(
+                    "cannot track the command's processes, because /proc does not belong to this PID namespace",
+                    "Mount /proc in the namespace, for example with unshare --mount-proc.");
         }
         return ResolvedCommand.resolve(command);
     }
@@ -100,7 +103,7 @@ public final class ProcessTree implements AutoCloseable {
                 TRACKER.add(tree, isLongLived);
                 return tree;
             } catch (IOException e) {
-                throw ProcessErrors.startFailed(launch.command(), e);
+                throw startFailed(launch.command(), e);
             }
         }
     }
@@ -153,7 +156,7 @@ public final class ProcessTree implements AutoCloseable {
             }
             return child.exit().join();
         } catch (IOException e) {
-            throw ProcessErrors.startFailed(command, e);
+            throw startFailed(command, e);
         }
     }
 
@@ -372,5 +375,13 @@ public final class ProcessTree implements AutoCloseable {
     /** Returns true if the environment contains all the variables that were added for this command. */
     boolean matchesEnvironment(Set<String> environment) {
         return environment.containsAll(addedVariables);
+    }
+
+    private static RegistryException startFailed(List<String> command, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot run '" + command.getFirst() + "': " + cause.getMessage(),
+                "Check that the command runs from a shell. For a script, check the interpreter in its first line.",
+                cause);
     }
 }

@@ -1,5 +1,6 @@
 package io.omnirelay.agent.process;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -31,7 +32,8 @@ record ResolvedCommand(String program, List<String> arguments) {
      */
     static ResolvedCommand resolve(List<String> command) {
         if (!Libc.LINUX && !Libc.MAC) {
-            throw ProcessErrors.unsupportedSystem();
+            throw RegistryException.invalid(
+                    "cannot run commands on " + System.getProperty("os.name"), "Use Linux or macOS.");
         }
         List<String> arguments = originalBytes(command);
         String name = arguments.getFirst();
@@ -39,7 +41,10 @@ record ResolvedCommand(String program, List<String> arguments) {
                 .stream()
                         .filter(ResolvedCommand::isExecutableFile)
                         .findFirst()
-                        .orElseThrow(() -> ProcessErrors.programNotFound(command.getFirst()));
+                        .orElseThrow(() -> RegistryException.invalid(
+                                "cannot run '" + command.getFirst() + "': there is no such executable file",
+                                "Specify a program on the PATH, or its path. For a shell command, use: -- sh -c"
+                                        + " 'COMMAND'"));
         return new ResolvedCommand(program, arguments);
     }
 
@@ -102,7 +107,11 @@ record ResolvedCommand(String program, List<String> arguments) {
             String line = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1);
             return new ArrayList<>(Arrays.asList(line.split("\0", -1)));
         } catch (IOException e) {
-            throw ProcessErrors.argumentNotUtf8(e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "an argument of the command is not UTF-8, and cannot be passed on unchanged on this system",
+                    "Put the command into a script, and run the script.",
+                    e);
         }
     }
 }

@@ -106,6 +106,10 @@ public final class HealthChecks {
                 .withKind("udp", UdpCheck::new)
                 .withKind("h2ping", Http2PingCheck::new)
                 .withKind("command", CommandCheck::new)
-                .create(checks, "checks", RunErrors::invalidCheck);
+                .create(checks, "checks", HealthChecks::invalidCheck);
+    }
+
+    private static IllegalArgumentException invalidCheck(String name, IllegalArgumentException problem) {
+        return new IllegalArgumentException("check '" + name + "': " + problem.getMessage(), problem);
     }
 }

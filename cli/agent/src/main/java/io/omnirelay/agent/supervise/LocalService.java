@@ -102,7 +102,10 @@ public record LocalService(Peer peer, Duration leaseTtl, List<ProbeSpec> checks)
                     return;
                 }
                 if (e.code() != ErrorCode.ALREADY_EXISTS) {
-                    throw RunErrors.registrationRejected(service.id(), e);
+                    throw new RegistryException(e.detail().toBuilder()
+                            .setMessage("cannot register " + service.id() + ": "
+                                    + e.detail().getMessage())
+                            .build());
                 }
             }
         }

@@ -124,16 +124,20 @@ public final class LockRun implements WrappedRun {
                             reason -> {}));
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.PRECONDITION_FAILED && Duration.ZERO.equals(acquireTimeout)) {
-                throw RunErrors.lockHeld(scope, e.detail().getMessage());
+                throw lockHeld(scope, e.detail().getMessage());
             }
             if (e.code() == ErrorCode.FORBIDDEN) {
-                throw RunErrors.lockForbidden(scope, e);
+                throw withHint(
+                        e,
+                        "An administrator can create a credential for this lock with: omnirelay mesh access grant NAME"
+                                + " --lock "
+                                + scope + " --context-out DIR");
             }
             if (!e.code().retryable()) {
                 throw e;
             }
             if (isFirstAttempt || hasTimedOut()) {
-                throw RunErrors.registryUnavailable(e);
+                throw withHint(e, "The command was not run. Check the quorum with omnirelay doctor.");
             }
             return null;
         }
@@ -167,7 +171,7 @@ public final class LockRun implements WrappedRun {
                 return true;
             }
             if (!handle.elected().isDone() && hasTimedOut()) {
-                throw RunErrors.lockWaitTimedOut(scope);
+                throw lockHeld(scope, "another process still holds lock " + scope);
             }
             pause(POLL_MS);
         }
@@ -219,7 +223,11 @@ public final class LockRun implements WrappedRun {
             int exitCode = tree.killAndAwait(log);
             if (isLockLost) {
                 notice.join();
-                throw RunErrors.lockLost(scope);
+                throw RegistryException.of(
+                        ErrorCode.LEASE_EXPIRED,
+                        "the command was stopped, because the lease of lock " + scope
+                                + " was revoked or could not be renewed",
+                        "Check the quorum with omnirelay doctor. To tolerate longer outages, increase --ttl.");
             }
             interrupted = tree.wasInterrupted();
             return exitCode;
@@ -238,5 +246,16 @@ public final class LockRun implements WrappedRun {
     /** Returns true if at most {@code ttl / divisor} of the lease is certain to remain. */
     private boolean leaseRemainsAtMostFraction(LeadershipHandle handle, int divisor) {
         return handle.lease().remaining().compareTo(ttl.dividedBy(divisor)) <= 0;
+    }
+
+    private static RegistryException lockHeld(String scope, String message) {
+        return RegistryException.precondition(
+                message, "The command was not run. To see the holder, run: omnirelay mesh leaders get " + scope);
+    }
+
+    /** Also drops the advice to repeat the same request id: an unanswered campaign expires with its lease. */
+    private static RegistryException withHint(RegistryException error, String hint) {
+        return new RegistryException(
+                error.detail().toBuilder().setHint(hint).clearApplied().build());
     }
 }

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.input;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.time.Duration;
 
@@ -44,7 +43,7 @@ public final class OptionValues {
      * @param expectation completes the hint "Specify …"
      */
     public static RegistryException missing(String option, String expectation) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, option + " is missing", "Specify " + expectation + ".");
+        return RegistryException.invalid(option + " is missing", "Specify " + expectation + ".");
     }
 
     /**
@@ -53,22 +52,19 @@ public final class OptionValues {
      * @param expectation completes the hint "Specify …"
      */
     public static RegistryException invalid(String option, String value, String expectation) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, option + ": '" + value + "' is not valid", "Specify " + expectation + ".");
+        return RegistryException.invalid(option + ": '" + value + "' is not valid", "Specify " + expectation + ".");
     }
 
     /** Returns the error for two options that exclude each other. */
     public static RegistryException conflict(String first, String second) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
+        return RegistryException.invalid(
                 first + " and " + second + " cannot be used together",
                 "Specify either " + first + " or " + second + ".");
     }
 
     /** Returns the error for an option that is valid only together with another one. */
     public static RegistryException requires(String option, String requiredOption) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST,
+        return RegistryException.invalid(
                 option + " requires " + requiredOption,
                 "Specify " + requiredOption + " as well, or omit " + option + ".");
     }

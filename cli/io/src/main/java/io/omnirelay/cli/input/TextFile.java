@@ -1,6 +1,8 @@
 package io.omnirelay.cli.input;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.internal.files.TemporaryFile;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.BufferedReader;
@@ -51,7 +53,7 @@ public final class TextFile implements AutoCloseable {
                 return copyToTemporaryFile(name, pipe);
             }
         } catch (IOException e) {
-            throw InputErrors.unreadable(name, e);
+            throw unreadable(name, e);
         }
     }
 
@@ -91,7 +93,7 @@ public final class TextFile implements AutoCloseable {
     /** Converts a read failure to an error for the user, with the line number if the encoding is the cause. */
     public RegistryException readError(IOException cause) {
         if (!(cause instanceof CharacterCodingException)) {
-            return InputErrors.unreadable(name, cause);
+            return unreadable(name, cause);
         }
         try (InputStream bytes = Files.newInputStream(path)) {
             Charset charset = TextFiles.charset(Files.newInputStream(path));
@@ -102,7 +104,7 @@ public final class TextFile implements AutoCloseable {
                     .count();
             return InputErrors.wrongEncoding(name, charset, validLines + 1);
         } catch (IOException e) {
-            return InputErrors.unreadable(name, e);
+            return unreadable(name, e);
         }
     }
 
@@ -125,5 +127,13 @@ public final class TextFile implements AutoCloseable {
         } catch (IOException e) {
             // The temporary file is also registered with deleteOnExit.
         }
+    }
+
+    private static RegistryException unreadable(String name, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                name + " cannot be read: " + FileErrors.reason(cause),
+                "Specify a YAML or JSON file, or - for standard input.",
+                cause);
     }
 }

@@ -49,7 +49,10 @@ public final class YamlText {
             for (int count = reader.read(buffer); count >= 0; count = reader.read(buffer)) {
                 content.append(buffer, 0, count);
                 if (content.length() > BYTES_MAX) {
-                    throw InputErrors.tooLarge(file, BYTES_MAX);
+                    throw RegistryException.invalid(
+                            file + " is larger than " + (BYTES_MAX >> 20) + " MiB, the limit of this command",
+                            "For a file of records, use omnirelay mesh import FILE, which has no size limit for such"
+                                    + " files. For keys from etcd or Consul, export and import one prefix at a time.");
                 }
             }
             if (content.indexOf("\0") >= 0) {
@@ -83,7 +86,7 @@ public final class YamlText {
         } catch (ExceededException e) {
             throw InputErrors.invalidContent(file, String.valueOf(e.getMessage()));
         } catch (YAMLException e) {
-            throw InputErrors.malformed(file, YamlErrors.describe(text, e));
+            throw malformed(file, YamlErrors.describe(text, e));
         }
     }
 
@@ -115,14 +118,14 @@ public final class YamlText {
                     }
                 });
                 if (!hasContent.get()) {
-                    throw InputErrors.empty(file.name());
+                    throw empty(file.name());
                 }
             } catch (ExceededException e) {
                 throw InputErrors.invalidContent(file.name(), String.valueOf(e.getMessage()));
             } catch (YAMLException e) {
                 throw e.getCause() instanceof IOException ioError
                         ? file.readError(ioError)
-                        : InputErrors.malformed(file.name(), YamlErrors.describe(smallFileText, e));
+                        : malformed(file.name(), YamlErrors.describe(smallFileText, e));
             }
         } catch (IOException e) {
             throw file.readError(e);
@@ -158,14 +161,22 @@ public final class YamlText {
 
     private static Node requireNonEmpty(String file, @Nullable Node tree) {
         if (tree == null) {
-            throw InputErrors.empty(file);
+            throw empty(file);
         }
         return tree;
     }
 
     private static void rejectJsonComments(String file, String text) {
         JsonTrees.describeComment(text).ifPresent(error -> {
-            throw InputErrors.malformed(file, error);
+            throw malformed(file, error);
         });
+    }
+
+    private static RegistryException empty(String file) {
+        return RegistryException.invalid(file + " is empty", "Provide YAML or JSON content.");
+    }
+
+    private static RegistryException malformed(String file, String syntaxError) {
+        return RegistryException.invalid(file + " is malformed: " + syntaxError, "Nothing was sent. Correct the file.");
     }
 }

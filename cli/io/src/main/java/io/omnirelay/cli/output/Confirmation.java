@@ -19,7 +19,9 @@ public final class Confirmation {
      */
     public static void require(String verb, String name, Streams streams) {
         if (!streams.inTerminal()) {
-            throw OutputErrors.confirmationNeedsTerminal(verb, name);
+            throw RegistryException.invalid(
+                    "the request to " + verb + " " + name + " was not confirmed",
+                    "There is no terminal to prompt on: confirm with --yes, or preview with --dry-run.");
         }
         streams.err().print("Type " + name + " to " + verb + " it: ");
         streams.flush();
@@ -30,7 +32,9 @@ public final class Confirmation {
             throw new UncheckedIOException(e);
         }
         if (answer == null || !answer.strip().equals(name)) {
-            throw OutputErrors.notConfirmed(verb, name);
+            throw RegistryException.invalid(
+                    "the request to " + verb + " " + name + " was not confirmed",
+                    "Nothing was changed. To confirm, type " + name + " at the prompt, or add --yes.");
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.omnirelay.cli.output;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +42,7 @@ public enum FileKind {
         try (InputStream in = Files.newInputStream(file)) {
             return of(in.readNBytes(HEAD_BYTES));
         } catch (IOException e) {
-            throw OutputErrors.writeFailed(file.toString(), e);
+            throw writeFailed(file.toString(), e);
         }
     }
 
@@ -55,7 +58,18 @@ public enum FileKind {
     public void requireMayReplace(Path file) {
         FileKind existing = of(file);
         if (existing != NONE && existing != this) {
-            throw OutputErrors.otherKind(file, existing.description);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    file + " was not replaced, because it is " + existing.description,
+                    "Specify another file, or delete this one first.");
         }
+    }
+
+    static RegistryException writeFailed(String name, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot write " + name + ": " + FileErrors.reason(cause),
+                "Check the path, its permissions and the free disk space. Any existing file is unchanged.",
+                cause);
     }
 }

@@ -10,6 +10,8 @@ import com.jayway.jsonpath.JsonPathException;
 import com.jayway.jsonpath.Option;
 import com.jayway.jsonpath.spi.json.GsonJsonProvider;
 import com.jayway.jsonpath.spi.mapper.GsonMappingProvider;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -42,9 +44,9 @@ final class JsonPathQuery {
             throw new IllegalArgumentException("{" + expression + "} is not a path; a path must begin with a dot");
         }
         if (MISREAD.matcher(expression).find()) {
-            throw new IllegalArgumentException(
-                    expression
-                            + " is not supported: write a key with a dot as ['a.b'], and a slice without a step, and with bounds of one sign");
+            throw new IllegalArgumentException(expression
+                    + " is not supported: write a key with a dot as ['a.b'], and a slice without a step, and"
+                    + " with bounds of one sign");
         }
         try {
             path = JsonPath.compile("$" + expression.replaceFirst("^[$@]?(\\.$)?", ""));
@@ -67,7 +69,11 @@ final class JsonPathQuery {
             }
             return result.isJsonNull() ? List.of() : List.of(result);
         } catch (RuntimeException e) {
-            throw OutputErrors.pathFailed(expression, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "--output: the path " + expression + " cannot be evaluated: " + e.getMessage(),
+                    "The command itself has run. See its whole output with -o json.",
+                    e);
         }
     }
 }

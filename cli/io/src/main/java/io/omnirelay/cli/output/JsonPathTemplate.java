@@ -2,6 +2,7 @@ package io.omnirelay.cli.output;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.util.ArrayDeque;
@@ -150,7 +151,10 @@ public final class JsonPathTemplate {
         private void spend(long work) {
             workLeft -= work;
             if (workLeft < 0) {
-                throw OutputErrors.templateTooExpensive();
+                throw RegistryException.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the JSONPath template selects too many values or produces too much output",
+                        "Nest fewer ranges, or use -o json with jq.");
             }
         }
     }

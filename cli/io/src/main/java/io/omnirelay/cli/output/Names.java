@@ -78,7 +78,10 @@ public final class Names {
                 return value;
             }
         }
-        throw OutputErrors.unknownEnumValue(text, type.getName(), shortNames(type));
+        throw RegistryException.invalid(
+                "'" + text + "' is not a valid "
+                        + type.getName().replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT),
+                "Specify one of: " + String.join(", ", shortNames(type)) + ".");
     }
 
     /** Formats a time in UTC to the second, or returns "" if it is unset. */

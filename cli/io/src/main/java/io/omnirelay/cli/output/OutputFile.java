@@ -1,6 +1,8 @@
 package io.omnirelay.cli.output;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.internal.files.PlatformFiles;
 import io.omnirelay.internal.files.PlatformFiles.Permissions;
 import io.omnirelay.internal.files.TemporaryFile.Access;
@@ -62,7 +64,7 @@ public final class OutputFile {
 
     /** Returns the error for a file that could not be replaced. */
     public static RegistryException writeError(String name, IOException e) {
-        return OutputErrors.writeFailed(name, e);
+        return FileKind.writeFailed(name, e);
     }
 
     /** Returns the permissions of a regular file, or empty if there is none at this path. */
@@ -106,9 +108,13 @@ public final class OutputFile {
                 throw e;
             }
         } catch (FileAlreadyExistsException e) {
-            throw OutputErrors.fileExists(file, e);
+            throw RegistryException.of(ErrorCode.ALREADY_EXISTS, file + " already exists", "Specify a new file.", e);
         } catch (IOException e) {
-            throw OutputErrors.createFailed(file, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot write " + file + ": " + FileErrors.reason(e),
+                    "Check that its directory exists and is writable, or specify another file.",
+                    e);
         }
     }
 

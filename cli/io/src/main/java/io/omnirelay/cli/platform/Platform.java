@@ -1,6 +1,5 @@
 package io.omnirelay.cli.platform;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 
 /** Identifies the operating system, and refuses on Windows what needs Unix processes, signals or a shell. */
@@ -23,8 +22,7 @@ public final class Platform {
      */
     public static void requireUnix(String feature) {
         if (isWindows()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     feature + " needs Linux or macOS",
                     "On Windows, run it in WSL, the Windows Subsystem for Linux. To install WSL, run: wsl --install");
         }

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.access;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Binding;
 import io.omnirelay.cli.common.RegistryClock;
 import io.omnirelay.cli.common.Texts;
@@ -106,7 +107,7 @@ final class BindingFields {
             throw OptionValues.conflict("--principal", "--group");
         }
         if (scope.hasAllConfigs()) {
-            throw AccessErrors.configPatternWithoutPrefix();
+            throw configPatternWithoutPrefix();
         }
         if (id != null) {
             binding.setId(id);
@@ -149,5 +150,11 @@ final class BindingFields {
             throw OptionValues.missing("--role", "the role to grant, for example mesh.read");
         }
         return binding.build();
+    }
+
+    static RegistryException configPatternWithoutPrefix() {
+        return RegistryException.invalid(
+                "--config needs the start of a name before the *, such as 'shop*'",
+                "For all documents, use: omnirelay mesh access grant NAME --as reader --context-out DIR --config '*'");
     }
 }

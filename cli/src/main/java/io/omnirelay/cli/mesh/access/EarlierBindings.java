@@ -84,7 +84,10 @@ final class EarlierBindings {
                 .map(binding -> binding.getId() + " (" + binding.getRole() + ")")
                 .toList();
         if (!others.isEmpty()) {
-            throw AccessErrors.hasOtherRights(principal, others);
+            throw RegistryException.precondition(
+                    "nothing was granted, because the new token would also have the earlier bindings of " + principal
+                            + ": " + String.join(", ", others),
+                    "Add --replace to revoke them, or --add to keep them.");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.access;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.Binding;
@@ -115,7 +116,11 @@ final class EndAccess {
         long certificates = countCertificates(session);
         int tokens = PrincipalAccess.listTokens(session.client(), principal).size();
         if (bindings.size() + certificates + tokens == 0 && !force && !hasActedAsItself(session)) {
-            throw AccessErrors.unknownPrincipal(principal);
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "the principal " + principal + " has no bindings, tokens or certificates",
+                    "Check the name, which for a workload is its full SPIFFE id (spiffe://...). To block it anyway,"
+                            + " such as a person who has only the rights of a group, add --force.");
         }
         return describe(
                 bindings.stream().filter(binding -> !binding.getBlocked()).count(), certificates, tokens);

@@ -1,6 +1,9 @@
 package io.omnirelay.cli.mesh.access;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.internal.secrets.Sha256;
 import io.omnirelay.internal.secrets.Tokens;
 import io.omnirelay.pki.SecretFiles;
@@ -65,7 +68,9 @@ public final class RestoreCommand implements Callable<Integer> {
         Path requestFile = accessFile.toAbsolutePath().resolveSibling(accessFile.getFileName() + ".restore");
         try {
             if (directory == null || !Files.isDirectory(directory)) {
-                throw AccessErrors.accessDirectoryMissing(accessFile);
+                throw RegistryException.invalid(
+                        "the directory of " + accessFile + " does not exist",
+                        "Specify the file set as access.file in the node's server.yaml.");
             }
             Mapping adminEntry = Mapping.of("name", YamlWriter.quoted(principal))
                     .with("scopes", List.of("mesh.admin"))
@@ -78,10 +83,18 @@ public final class RestoreCommand implements Callable<Integer> {
             Files.deleteIfExists(rejectionMarker);
             if (!awaitConsumed(requestFile, waitMs) || Files.exists(rejectionMarker)) {
                 Files.deleteIfExists(requestFile);
-                throw AccessErrors.restoreNotAccepted(requestFile, Duration.ofMillis(waitMs));
+                throw RegistryException.precondition(
+                        "cannot restore access: the leader did not accept the request in " + requestFile + " within "
+                                + Duration.ofMillis(waitMs).toSeconds() + " s",
+                        "Run this on the leader's machine, or on each machine in turn. If a node rejected the file, its"
+                                + " log says why.");
             }
         } catch (IOException e) {
-            throw AccessErrors.restoreRequestNotWritable(requestFile, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot write " + requestFile + ": " + FileErrors.reason(e),
+                    "Run the command as the user who runs the node, or as root.",
+                    e);
         }
         access.mesh.streams().out().println(principal + " is an administrator. Its token, shown this once: " + token);
         return 0;

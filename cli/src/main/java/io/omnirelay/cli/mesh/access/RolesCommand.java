@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.access;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.DeleteRoleRequest;
 import io.meshkit.v1.GetRoleRequest;
@@ -69,7 +70,8 @@ public final class RolesCommand {
 
     @Command(
             description =
-                    "Creates or replaces a role. It refuses to reset settings that are not specified, unless --replace is set.")
+                    "Creates or replaces a role. It refuses to reset settings that are not specified, unless --replace"
+                            + " is set.")
     int put(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(
@@ -110,7 +112,9 @@ public final class RolesCommand {
                     },
                     flags);
             if (prepared.record().getPermissionsCount() == 0) {
-                throw AccessErrors.roleWithoutPermissions(name);
+                throw RegistryException.invalid(
+                        "role " + name + " has no permissions",
+                        "Specify at least one --permission, or a --file with permissions.");
             }
             var method = AccessServiceGrpc.getPutRoleMethod();
             access.mesh.printMutation(

@@ -2,6 +2,8 @@ package io.omnirelay.cli.mesh.access;
 
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.AccessServiceGrpc;
@@ -26,6 +28,7 @@ import io.omnirelay.cli.mesh.TokenIssuer;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
 import io.omnirelay.transport.internal.TextFiles;
@@ -149,8 +152,8 @@ public final class TeamCommand implements Callable<Integer> {
 
     @Option(
             names = "--add",
-            description =
-                    "Keep the principal's earlier bindings, so that all of its tokens have both. Without this or --replace, a principal that has other rights is refused.")
+            description = "Keep the principal's earlier bindings, so that all of its tokens have both. Without this or"
+                    + " --replace, a principal that has other rights is refused.")
     boolean add;
 
     @Option(names = "--dry-run", description = "Show the bindings that would result, without changing anything.")
@@ -218,7 +221,10 @@ public final class TeamCommand implements Callable<Integer> {
         Streams streams = accessCommand.mesh.streams();
         EarlierBindings earlier = EarlierBindings.find(session, principal, bindings, !add, streams);
         if (!add && earlier.isBlocked()) {
-            throw AccessErrors.grantLiftsBlock(principal);
+            throw RegistryException.precondition(
+                    "nothing was granted, because " + principal
+                            + " is blocked, and would also get back the rights of its groups",
+                    "If that is intended, add --add.");
         } else if (!replace && !add) {
             earlier.requireNoOtherRights(principal);
         } else if (replace) {
@@ -257,7 +263,7 @@ public final class TeamCommand implements Callable<Integer> {
                             .setId(response.getToken().getId())
                             .build(),
                     TokenIssuer.REVOKE_OPTIONS);
-            throw AccessErrors.contextNotWritable(directory, e);
+            throw contextNotWritable(directory, e);
         }
         return response.getToken();
     }
@@ -285,7 +291,7 @@ public final class TeamCommand implements Callable<Integer> {
         try {
             ContextDirectory.checkWritable(target);
         } catch (IOException e) {
-            throw AccessErrors.contextNotWritable(directory, e);
+            throw contextNotWritable(directory, e);
         }
     }
 
@@ -299,7 +305,10 @@ public final class TeamCommand implements Callable<Integer> {
                     || !existing.clusterId().equals(adminContext.clusterId());
         }
         if (isOther) {
-            throw AccessErrors.holdsAnotherCredential(directory, principal);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    directory + " holds a credential other than that of " + principal + " for this quorum",
+                    "Specify a new directory with --context-out.");
         }
     }
 
@@ -347,28 +356,41 @@ public final class TeamCommand implements Callable<Integer> {
         boolean onlyLocks =
                 scope.locks != null && scope.namespaces == null && scope.clusters == null && scope.configs == null;
         if (accessKind == null && !onlyLocks) {
-            throw AccessErrors.accessKindMissing();
+            throw RegistryException.invalid(
+                    "--as is missing",
+                    "Specify the kind of access with --as (operator, reader, ci, auditor, worker or service), or grant"
+                            + " only locks with --lock.");
         }
         if (accessKind == AccessKind.auditor && scope.locks != null) {
-            throw AccessErrors.auditorWithLock();
+            throw RegistryException.invalid(
+                    "--lock cannot be used with --as auditor",
+                    "To let the team see who holds a lock, use --as reader.");
         }
         if (accessKind == AccessKind.auditor && scope.hasAllConfigs()) {
-            throw AccessErrors.configPatternWithoutPrefix();
+            throw BindingFields.configPatternWithoutPrefix();
         }
         if (!isApplication() && (peerRoles != null || discoverableRoles != null)) {
-            throw AccessErrors.rolesWithoutApplication();
+            throw RegistryException.invalid(
+                    "--role and --calls require --as service or --as worker", "Remove these options, or change --as.");
         }
         if (accessKind == AccessKind.worker && scope.namespaces == null) {
-            throw AccessErrors.workerWithoutNamespace();
+            throw RegistryException.invalid(
+                    "--as worker needs --namespace", "Specify the namespace whose shards the worker owns.");
         }
         if (accessKind == AccessKind.service && peerRoles == null) {
-            throw AccessErrors.serviceWithoutRole();
+            throw RegistryException.invalid(
+                    "--as service needs --role", "Specify the peer role in which the service registers.");
         }
         if (accessKind == AccessKind.service && scope.namespaces != null) {
-            throw AccessErrors.serviceWithNamespace();
+            throw RegistryException.invalid(
+                    "--namespace cannot be used with --as service",
+                    "For a service that owns shards, use --as worker with --role and --namespace.");
         }
         if (isApplication() && scope.clusters != null) {
-            throw AccessErrors.applicationWithCluster();
+            throw RegistryException.invalid(
+                    "--cluster cannot be used with --as service or --as worker",
+                    "To limit access to a cluster, use: omnirelay mesh access bindings create --principal NAME --role"
+                            + " ROLE --cluster ID");
         }
     }
 
@@ -449,5 +471,13 @@ public final class TeamCommand implements Callable<Integer> {
                 .map(request -> session.call(AccessServiceGrpc.getGrantAccessMethod(), request, options())
                         .getBinding())
                 .toList();
+    }
+
+    private static RegistryException contextNotWritable(Path directory, IOException cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot write to " + directory + ": " + FileErrors.reason(cause),
+                "Specify a writable directory with --context-out.",
+                cause);
     }
 }

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.audit;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.WatchOptions;
 import io.meshkit.v1.WatchRequest;
@@ -108,8 +107,7 @@ public final class EventsCommand implements Callable<Integer> {
                         .filter(isSet -> isSet)
                         .count()
                 > 1) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     "--from-revision, --resume and --initial-state are mutually exclusive",
                     "Specify one of them, or none to start with the next change.");
         }

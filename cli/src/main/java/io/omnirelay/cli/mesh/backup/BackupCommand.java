@@ -17,7 +17,6 @@ import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupCheck;
-import io.omnirelay.cli.snapshot.BackupErrors;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
 import io.omnirelay.cli.snapshot.RestorePointSelector;
@@ -98,7 +97,8 @@ public final class BackupCommand {
             @Option(
                             names = "--prune-other-histories",
                             description =
-                                    "With --keep: also remove the last backups of other histories once they are that old.")
+                                    "With --keep: also remove the last backups of other histories once they are that"
+                                            + " old.")
                     boolean pruneOtherHistories,
             @Option(
                             names = "--bytes-per-second",
@@ -107,8 +107,8 @@ public final class BackupCommand {
                     long bytesPerSecond,
             @Option(
                             names = "--without-tokens",
-                            description =
-                                    "Omit the hashes of tokens, which only mesh.admin may read. After a recovery, tokens must be issued again.")
+                            description = "Omit the hashes of tokens, which only mesh.admin may read. After a recovery,"
+                                    + " tokens must be issued again.")
                     boolean withoutTokens) {
         Duration age = fullEvery == null ? Duration.ofDays(7) : OptionValues.duration("--full-every", fullEvery);
         Duration retention = keep == null ? null : OptionValues.duration("--keep", keep);
@@ -117,8 +117,7 @@ public final class BackupCommand {
         boolean isStandardOutput = target.equals(BackupFolder.STANDARD_STREAM);
         boolean isDirectory = !isStandardOutput && (isNewDirectory || Files.isDirectory(target));
         if (!isDirectory && (fullEvery != null || keep != null)) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     (fullEvery != null ? "--full-every" : "--keep") + " needs a directory, and " + target
                             + " is not one",
                     "End the name with / to create the directory, or omit the option to save a single file.");
@@ -128,8 +127,7 @@ public final class BackupCommand {
         }
         Streams streams = mesh.streams();
         if (isStandardOutput && streams.outTerminal()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     "cannot write a backup to a terminal, because a backup is binary",
                     "Specify a file, or redirect standard output to a pipe or a file.");
         }
@@ -179,8 +177,7 @@ public final class BackupCommand {
         }
         // Other commands ignore a reader that stops early, but a backup is useless without its end.
         if (out.checkError()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     "the backup is incomplete: standard output was closed, or its disk is full",
                     "Check the program or the file that receives it.");
         }
@@ -318,7 +315,9 @@ public final class BackupCommand {
     /** The first format had no place for tokens. */
     private static void requireTokens(BackupFile newest, boolean withoutTokens) {
         if (!withoutTokens && newest.hasCurrentFormat() && !newest.hasTokens()) {
-            throw BackupErrors.lacksTokens(newest);
+            throw RegistryException.precondition(
+                    newest.name() + " has no hashes of tokens, so a recovery from it invalidates every token",
+                    "Save backups with a credential that has mesh.admin. If that is intended, add --without-tokens.");
         }
     }
 

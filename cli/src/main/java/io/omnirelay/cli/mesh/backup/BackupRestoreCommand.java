@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.backup;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.v1.AuditServiceGrpc;
@@ -27,7 +28,6 @@ import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
-import io.omnirelay.cli.snapshot.BackupErrors;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
 import io.omnirelay.cli.snapshot.RestorePoint;
@@ -164,7 +164,10 @@ public final class BackupRestoreCommand implements Callable<Integer> {
             if (time == null
                     && revision == null
                     && !point.file().equals(point.history().newest())) {
-                throw BackupErrors.newestNotRestorable(point);
+                throw RegistryException.precondition(
+                        "nothing was restored, because the newest backup cannot be used",
+                        "To restore the older one from " + Names.format(point.time()) + ", specify --revision "
+                                + point.revision() + ".");
             }
             point.verifyDigest();
             restore(session, point);
@@ -273,7 +276,10 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         Path file = safetyBackupFile;
         // It may be the only copy from before an earlier attempt.
         if (file != null && FileKind.of(file) == FileKind.BACKUP) {
-            throw BackupErrors.formerFileExists(file);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "nothing was restored, because " + file + " already exists",
+                    "Specify a new file with --former.");
         }
         // Two restores within a second must not share a file.
         for (long seconds = session.clock().nowMs() / 1000; file == null; seconds++) {

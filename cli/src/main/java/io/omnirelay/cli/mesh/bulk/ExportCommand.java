@@ -1,6 +1,8 @@
 package io.omnirelay.cli.mesh.bulk;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.Region;
 import io.omnirelay.cli.adapters.FieldOwners;
@@ -10,7 +12,6 @@ import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.CallerRights;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.VisibleReads;
-import io.omnirelay.cli.file.ImportFileErrors;
 import io.omnirelay.cli.file.MeshFile;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.imports.RecordClient;
@@ -80,7 +81,8 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = "--for-git",
             description =
-                    "Export only what files own, for apply --set: no peers that have a lease or have left, no states such as"
+                    "Export only what files own, for apply --set: no peers that have a lease or have left, no states"
+                            + " such as"
                             + " cordons, and no owners of shards. Bindings are exported only with --only.")
     boolean forGit;
 
@@ -125,7 +127,10 @@ public final class ExportCommand implements Callable<Integer> {
                         && !hasKey(target, VisibleReads.LIMITED_KEY)
                         // Only an export for git lacks the key of the bindings.
                         && (isLimited || (forGit && hasKey(target, RecordAdapters.BINDING.key())))) {
-                    throw ImportFileErrors.replacesFullExport(target);
+                    throw RegistryException.of(
+                            ErrorCode.ALREADY_EXISTS,
+                            target + " was not replaced, because it is a full export and the new one lacks records",
+                            "Specify another file, or delete this one first.");
                 }
             });
         }

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.mesh.certificates;
 
 import com.google.protobuf.ByteString;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.GetCertificateRequest;
 import io.meshkit.v1.GetCertificateResponse;
@@ -130,7 +131,9 @@ public final class BootstrapCommand {
 
         private IssueJoinTokenRequest memberRequest(String node) {
             if (role != null || peer != null || spiffeId != null) {
-                throw CertificateErrors.memberWithWorkloadOptions();
+                throw RegistryException.invalid(
+                        "--member cannot be used with --role, --peer or --spiffe-id",
+                        "Specify --member for a quorum member, or the other options for a workload.");
             }
             if (hosts == null) {
                 throw OptionValues.missing("--host", "the member's host names and addresses with --host");
@@ -314,7 +317,9 @@ public final class BootstrapCommand {
                     id);
         }
         if (id != null || batch == null) {
-            throw CertificateErrors.invalidTokenSelection();
+            throw RegistryException.invalid(
+                    "exactly one of ID and --batch is required",
+                    "Specify either a token's id or --batch. To list the tokens, run: omnirelay mesh bootstrap tokens");
         }
         BulkChange.countAndAnnounce(mesh, session -> countJoinTokens(session, batch) + " of the batch " + batch);
         flags.confirm("revoke", batch, mesh.streams());

@@ -1,6 +1,8 @@
 package io.omnirelay.cli.mesh.certificates;
 
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;
@@ -11,6 +13,7 @@ import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +119,11 @@ public final class JoinCommand implements Callable<Integer> {
         try {
             ContextDirectory.checkWritable(outputDirectory);
         } catch (IOException e) {
-            throw CertificateErrors.outputDirectoryNotWritable(outputDirectory, e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot write to " + outputDirectory + ": " + FileErrors.reason(e),
+                    "Specify a writable directory with --out. The token was not used.",
+                    e);
         }
     }
 
@@ -131,7 +138,9 @@ public final class JoinCommand implements Callable<Integer> {
             }
         }
         if (isOccupied) {
-            throw CertificateErrors.outputDirectoryNotEmpty(outputDirectory);
+            throw RegistryException.precondition(
+                    outputDirectory + " is not empty",
+                    "Specify an empty or new directory with --out. The token was not used.");
         }
     }
 }

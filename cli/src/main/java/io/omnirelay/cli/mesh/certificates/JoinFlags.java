@@ -6,6 +6,7 @@ import io.meshkit.client.JoinTicket;
 import io.omnirelay.cli.common.ServerOption;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -75,7 +76,9 @@ public final class JoinFlags {
         if (tokenFile == null) {
             String environmentToken = streams.environment().get(TOKEN_VARIABLE);
             if (environmentToken == null || environmentToken.isBlank()) {
-                throw CertificateErrors.joinTokenMissing(TOKEN_VARIABLE);
+                throw RegistryException.invalid(
+                        "no join token was given",
+                        "Specify a file with --token-file (- for standard input), or set " + TOKEN_VARIABLE + ".");
             }
             return environmentToken;
         }
@@ -86,7 +89,9 @@ public final class JoinFlags {
             String line = new BufferedReader(TextFiles.reader(streams.in())).readLine();
             return line == null ? "" : line;
         } catch (IOException e) {
-            throw CertificateErrors.unreadableTokenFile(tokenFile, e);
+            throw RegistryException.invalid(
+                    "--token-file: " + tokenFile + " cannot be read: " + FileErrors.reason(e),
+                    "Specify a readable file, or - for standard input.");
         }
     }
 }

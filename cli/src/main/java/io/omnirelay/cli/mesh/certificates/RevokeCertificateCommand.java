@@ -1,6 +1,7 @@
 package io.omnirelay.cli.mesh.certificates;
 
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.ListCertificatesRequest;
 import io.meshkit.v1.RevokeCertificatesRequest;
@@ -128,7 +129,9 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
             selectorCount++;
         }
         if (selectorCount != 1) {
-            throw CertificateErrors.invalidCertificateSelection();
+            throw RegistryException.invalid(
+                    "exactly one of a serial number, --spiffe-id and --batch is required",
+                    "To list the certificates, run: omnirelay mesh bootstrap certificates");
         }
         return request.build();
     }

@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.clusters;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterMutationResponse;
@@ -135,7 +136,8 @@ public final class ClustersCommand {
 
     @Command(
             description =
-                    "Changes the specified fields of a cluster, and keeps the others. Labels and endpoints are merged. Requires --ticket.")
+                    "Changes the specified fields of a cluster, and keeps the others. Labels and endpoints are merged."
+                            + " Requires --ticket.")
     int update(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin ClusterFields fields,
@@ -224,13 +226,19 @@ public final class ClustersCommand {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             boolean isPlannedFailover = !force && sessions.isRegion(id);
             if (request.hasPauseMax() && !isPlannedFailover) {
-                throw ClusterErrors.pauseWithoutPlannedFailover();
+                throw RegistryException.invalid(
+                        "--pause-max applies only to a planned failover to a region",
+                        "Remove the option if you promote a cluster or use --force. Otherwise, check the region's"
+                                + " name.");
             }
             if (demotedIds != null && (isPlannedFailover || force)) {
-                throw ClusterErrors.demotionForRegion();
+                throw RegistryException.invalid(
+                        "--from applies only to the promotion of a cluster, not of a region", "Remove the option.");
             }
             if (isPlannedFailover && failover.emergency) {
-                throw ClusterErrors.emergencyForRegion(id);
+                throw RegistryException.invalid(
+                        "--emergency applies only to clusters, but " + id + " is a region",
+                        "Remove the option for a failover without data loss; if the primary is down, use --force.");
             }
             if (isPlannedFailover || force) {
                 RegionPromotion promotion = new RegionPromotion(mesh, sessions, flags);

@@ -103,7 +103,10 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
                 .map(FailoverEpoch::getRegion)
                 .filter(region -> !region.equals(primary))
                 .findFirst()
-                .orElseThrow(() -> ClusterErrors.noFormerPrimary(primary));
+                .orElseThrow(() -> RegistryException.precondition(
+                        "there is no region to fail back to: " + primary + " has always been the primary",
+                        "To promote another region, run: omnirelay mesh clusters promote REGION --reason TEXT"
+                                + " --ticket TICKET"));
     }
 
     /** Returns the replication state that the session's own region reports. */

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.clusters;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RejoinRegionRequest;
@@ -93,7 +94,12 @@ final class RegionRejoin {
         output.println("Saved " + Regions.formatChangeCount(savedCount) + " in " + file.toAbsolutePath());
         output.flush();
         if (savedCount < regionState.getLostRecords() && !allowIncomplete) {
-            throw ClusterErrors.lostChangesIncomplete(regionState, savedCount);
+            throw RegistryException.precondition(
+                    "cannot rejoin " + regionState.getRegion()
+                            + ": rejoining discards the changes that the primary lacks, and only " + savedCount + " of "
+                            + regionState.getLostRecords() + " could be saved from the region's history",
+                    "Nothing was discarded. Run omnirelay mesh export with that region's client.yaml as --context, then"
+                            + " repeat this command with --incomplete.");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.clusters;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,7 +132,14 @@ final class RegionSessions implements AutoCloseable {
             return home;
         }
         Region region = find(regionList, name)
-                .orElseThrow(() -> ClusterErrors.regionNotFound(name, regionList.getRegionsList()));
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "region " + name + " not found",
+                        "Specify one of: "
+                                + regionList.getRegionsList().stream()
+                                        .map(Region::getName)
+                                        .collect(Collectors.joining(", "))
+                                + "."));
         List<Endpoint> nodes = CurrentMembers.endpoints(region.getNodesList());
         return sessionsByRegion.computeIfAbsent(name, key -> home.withEndpoints(nodes));
     }
@@ -142,7 +151,12 @@ final class RegionSessions implements AutoCloseable {
             if (!e.code().retryable()) {
                 throw e;
             }
-            throw ClusterErrors.regionLookupFailed(name, context.clientYaml(), e);
+            throw RegistryException.of(
+                    ErrorCode.NO_QUORUM,
+                    "failed to get the address of region " + name + " from the quorum in " + context.clientYaml() + ": "
+                            + e.detail().getMessage(),
+                    "Specify the client.yaml of " + name + " with --context.",
+                    e);
         }
     }
 

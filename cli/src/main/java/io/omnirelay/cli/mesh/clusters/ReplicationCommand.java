@@ -3,6 +3,7 @@ package io.omnirelay.cli.mesh.clusters;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.FenceWritesRequest;
 import io.meshkit.v1.GetReplicationStatusResponse;
 import io.meshkit.v1.LeaveReplicationRequest;
@@ -155,7 +156,8 @@ public final class ReplicationCommand {
                             RemoveRegionRequest.newBuilder().setRegion(region).build(),
                             flags.options()),
                     region
-                            + " no longer receives changes. To use it as a standalone quorum:\nomnirelay mesh replication"
+                            + " no longer receives changes. To use it as a standalone quorum:\nomnirelay mesh"
+                            + " replication"
                             + " leave --context FILE");
         }
     }
@@ -327,7 +329,10 @@ public final class ReplicationCommand {
             return sessions.home();
         }
         if (candidates.size() > 1) {
-            throw ClusterErrors.severalRegionsWithLostChanges(candidates);
+            throw RegistryException.invalid(
+                    "REGION is required, because several regions are unreachable or invalidated: "
+                            + String.join(" and ", candidates),
+                    "Check each for lost writes with: omnirelay mesh replication lost REGION");
         }
         return sessions.forRegion(candidates.getFirst());
     }

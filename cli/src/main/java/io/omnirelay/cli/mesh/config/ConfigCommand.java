@@ -3,6 +3,8 @@ package io.omnirelay.cli.mesh.config;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
@@ -28,6 +30,7 @@ import io.omnirelay.cli.mesh.WatchFlag;
 import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.mesh.watch.WatchedKind;
 import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.transport.internal.TextFiles;
 import java.util.List;
@@ -121,7 +124,13 @@ public final class ConfigCommand {
         ConfigValues values = ConfigValues.of(config);
         // A Spring YAML file can have sections that apply only to certain profiles or cloud platforms.
         boolean dependsOnProfile = values.dependsOnProfile(key);
-        String value = values.get(key).orElseThrow(() -> ConfigErrors.keyNotFound(config, key, dependsOnProfile));
+        String value = values.get(key)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "config " + config.getName() + " has no key " + key
+                                + (dependsOnProfile ? ", except for a Spring profile or a cloud platform" : ""),
+                        (dependsOnProfile ? "The option --key ignores sections for a profile or a platform. " : "")
+                                + "See its keys with: omnirelay mesh config get " + config.getName()));
         if (dependsOnProfile && values.get("spring.profiles").isPresent()) {
             mesh.streams()
                     .note("config " + config.getName() + " selects its Spring profiles itself; with other profiles, "
@@ -185,7 +194,8 @@ public final class ConfigCommand {
 
     @Command(
             description =
-                    "Applies a JSON merge patch (RFC 7396) to a structured document; creates the document if it does not exist.")
+                    "Applies a JSON merge patch (RFC 7396) to a structured document; creates the document if it does"
+                            + " not exist.")
     int patch(
             @Parameters(paramLabel = "NAME", defaultValue = "mesh", description = NAME_HELP) String name,
             @Option(names = "--patch", paramLabel = "JSON", description = "The patch as text; null removes a field.")
@@ -208,7 +218,9 @@ public final class ConfigCommand {
         } else if (patch == null && changesLabels) {
             mergePatch = Struct.getDefaultInstance();
         } else {
-            throw ConfigErrors.invalidPatchSource();
+            throw RegistryException.invalid(
+                    "a patch needs either --patch or --file",
+                    "Specify exactly one of them, for example --patch '{\"a\": 1}'.");
         }
         return mesh.mutate(
                 ConfigServiceGrpc.getPatchConfigMethod(),
@@ -267,7 +279,10 @@ public final class ConfigCommand {
             // Accepted only to tell those who pass a document where to check it.
             @Parameters(arity = "0..1", paramLabel = "DOCUMENT", hidden = true) @Nullable String document) {
         if (document != null) {
-            throw ConfigErrors.validateWithArgument(document);
+            throw RegistryException.invalid(
+                    "unexpected argument " + ShellWord.quote(document)
+                            + "; this command checks the server.yaml of a registry node, which is given with --config",
+                    ConfigValidation.DOCUMENT_HINT);
         }
         if (format != null && !format.equals("text") && !format.equals("json")) {
             throw OptionValues.invalid("--format", format, "text or json");

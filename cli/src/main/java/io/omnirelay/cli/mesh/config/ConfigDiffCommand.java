@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.ConfigVersion;
@@ -69,7 +70,8 @@ public final class ConfigDiffCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (file != null && revisions.size() == 2) {
-            throw ConfigErrors.fileWithTwoRevisions();
+            throw RegistryException.invalid(
+                    "--file cannot be used with two revisions", "Specify at most one revision with a file.");
         }
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);

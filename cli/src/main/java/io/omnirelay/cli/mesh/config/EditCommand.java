@@ -74,7 +74,10 @@ public final class EditCommand implements Callable<Integer> {
                 .filter(command -> !command.isBlank())
                 .findFirst()
                 .or(() -> streams.inTerminal() ? Optional.of("vi") : Optional.empty())
-                .orElseThrow(() -> ConfigErrors.noEditor());
+                .orElseThrow(() -> RegistryException.invalid(
+                        "cannot open an editor: EDITOR is not set, and the default, vi, needs a terminal",
+                        "Set EDITOR, or use omnirelay mesh config get NAME and omnirelay mesh config put NAME"
+                                + " -f FILE."));
     }
 
     /** Returns the temporary file's extension, by which editors choose their syntax highlighting. */
@@ -94,7 +97,8 @@ public final class EditCommand implements Callable<Integer> {
             Files.delete(file);
         }
         if (editorFailure.isPresent()) {
-            throw ConfigErrors.editorFailed(editorFailure.get());
+            throw RegistryException.invalid(
+                    "the editor " + editorFailure.get(), "Nothing was changed. To use another editor, set VISUAL.");
         }
         if (isUnchanged || text.isBlank()) {
             config.mesh
@@ -124,11 +128,26 @@ public final class EditCommand implements Callable<Integer> {
 
     private RegistryException withRecoveryHint(RegistryException cause, ConfigDocument original, Path file) {
         return cause.code() == ErrorCode.REVISION_MISMATCH
-                ? ConfigErrors.changedWhileEditing(cause, original, file, putCommandLine(file))
-                : ConfigErrors.editNotSaved(cause, original, file, putCommandLine(file));
+                ? changedWhileEditing(cause, original, file, putCommandLine(file))
+                : new RegistryException(cause.detail().toBuilder()
+                        .setHint(cause.detail().getHint() + "\nYour edit is kept in " + file
+                                + ". Resolve the error, then run this with the same options: " + putCommandLine(file)
+                                + " --if-match "
+                                + original.getMeta().getModRevision())
+                        .build());
     }
 
     private String putCommandLine(Path file) {
         return "omnirelay mesh config put " + name + " -f " + ShellWord.quote(file.toString());
+    }
+
+    private static RegistryException changedWhileEditing(
+            RegistryException error, ConfigDocument original, Path draft, String putCommand) {
+        return new RegistryException(error.detail().toBuilder()
+                .setMessage("someone else changed config " + original.getName() + " while you were editing it")
+                .setHint("Your edit is kept in " + draft + ". See their change with: omnirelay mesh config diff "
+                        + original.getName() + " " + original.getMeta().getModRevision()
+                        + "\nMerge it into your file, and then run: " + putCommand)
+                .build());
     }
 }

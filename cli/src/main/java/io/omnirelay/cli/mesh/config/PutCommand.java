@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.omnirelay.cli.adapters.ConfigAdapter;
@@ -72,7 +73,9 @@ public final class PutCommand implements Callable<Integer> {
         Streams streams = config.mesh.streams();
         String text = ConfigContent.read(file, streams.in(), streams::note);
         if (text.isEmpty() && file.equals("-")) {
-            throw ConfigErrors.emptyStandardInput();
+            throw RegistryException.invalid(
+                    "standard input is empty, perhaps because the command before the pipe failed",
+                    "Nothing was changed. To store an empty document, use -f /dev/null.");
         }
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
@@ -107,7 +110,10 @@ public final class PutCommand implements Callable<Integer> {
                         || fileFormat == existing.getText().getFormat()
                 : fileFormat != ConfigFormat.CONFIG_FORMAT_PROPERTIES;
         if (!isCompatible) {
-            throw ConfigErrors.formatMismatch(name, existingFormat, file, fileFormat);
+            throw RegistryException.precondition(
+                    "config " + name + " has the format " + existingFormat + ", but " + file + " looks like "
+                            + Names.format(fileFormat),
+                    "To change the document's format, add --format " + Names.format(fileFormat) + ".");
         }
         if (!existing.hasText() && fileFormat != ConfigFormat.CONFIG_FORMAT_JSON) {
             config.mesh

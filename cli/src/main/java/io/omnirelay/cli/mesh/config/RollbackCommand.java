@@ -8,6 +8,7 @@ import io.omnirelay.cli.adapters.ConfigAdapter;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.output.ShellWord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,7 +98,9 @@ public final class RollbackCommand implements Callable<Integer> {
         try (Session session = config.mesh.session()) {
             List<ConfigVersion> newestFirst = session.client().config().history(name);
             if (newestFirst.size() < 2 || newestFirst.get(1).getDeleted()) {
-                throw ConfigErrors.noPreviousVersion(name);
+                throw RegistryException.precondition(
+                        "config " + name + " has no previous version, because it has not changed since it was created",
+                        historyHint(name));
             }
             ConfigVersion current = newestFirst.getFirst();
             ConfigVersion previous = newestFirst.get(1);
@@ -137,7 +140,12 @@ public final class RollbackCommand implements Callable<Integer> {
             if (!isUnknown || revisionsOfVersion(session, revision).isEmpty()) {
                 throw e;
             }
-            throw ConfigErrors.versionUsedAsRevision(revision, e);
+            throw RegistryException.of(
+                    e.code(),
+                    e.detail().getMessage(),
+                    "The option --to takes a revision. For version " + revision + ", use --to-version " + revision
+                            + ".",
+                    e);
         }
     }
 
@@ -148,8 +156,14 @@ public final class RollbackCommand implements Callable<Integer> {
         }
 
         throw revisions.isEmpty()
-                ? ConfigErrors.versionNotFound(name, versionNumber)
-                : ConfigErrors.ambiguousVersion(name, versionNumber, revisions);
+                ? RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "version " + versionNumber + " is not in the retained history of config " + name,
+                        historyHint(name))
+                : RegistryException.invalid(
+                        "config " + name + " was deleted and created again, so it has a version " + versionNumber
+                                + " at each of the revisions " + revisions,
+                        "Choose one with --to REVISION. " + historyHint(name));
     }
 
     /**
@@ -160,5 +174,9 @@ public final class RollbackCommand implements Callable<Integer> {
                 .filter(each -> each.getVersion() == versionNumber)
                 .map(ConfigVersion::getRevision)
                 .toList();
+    }
+
+    private static String historyHint(String name) {
+        return "To list the versions, run: omnirelay mesh config history " + ShellWord.quote(name);
     }
 }

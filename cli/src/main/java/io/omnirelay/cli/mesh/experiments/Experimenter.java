@@ -1,7 +1,6 @@
 package io.omnirelay.cli.mesh.experiments;
 
 import com.google.protobuf.util.Durations;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.Experiment;
@@ -89,8 +88,7 @@ public record Experimenter(MeshKitClient client) {
                 }
             }
             if (latest.getNumber() != experiment.getNumber() || System.nanoTime() - deadlineNanos > 0) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
+                throw RegistryException.precondition(
                         "the fault injection of experiment " + experiment.getNumber()
                                 + " has ended, but its outcome is unknown",
                         "Check the members with omnirelay quorum status. To find the outcome, run:"

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.peers;
 
+import io.meshkit.api.RegistryException;
 import io.omnirelay.agent.consul.ConsulApi;
 import io.omnirelay.agent.consul.ConsulSettings;
 import io.omnirelay.agent.supervise.EventLog;
@@ -66,7 +67,8 @@ public final class AgentCommand implements Callable<Integer> {
         Duration drainTime = drain.time();
         ConsulSettings settings = consul.settings(mesh.streams().environment());
         if (file == null && settings == null) {
-            throw PeerErrors.agentWithoutServices();
+            throw RegistryException.invalid(
+                    "the agent requires --file or --consul-api", "Pass --file FILE, --consul-api HOST:PORT, or both.");
         }
         EventLog log = new EventLog(mesh.streams());
         try (Session session = mesh.sessionWithoutCheck();

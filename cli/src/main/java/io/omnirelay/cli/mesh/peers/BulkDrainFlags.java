@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.peers;
 
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MutationFlags;
@@ -85,7 +86,9 @@ final class BulkDrainFlags {
             throw OptionValues.conflict("--exec", "--then-wait");
         }
         if (resumesPeers() && exec == null && !streams.inTerminal() && !flags.dryRun) {
-            throw PeerErrors.rollingDrainNeedsTerminal();
+            throw RegistryException.invalid(
+                    "a rolling drain prompts before it returns peers to service, but there is no terminal",
+                    "Run it in a terminal, or use --exec COMMAND to resume each peer when that command succeeds.");
         }
     }
 

@@ -1,7 +1,9 @@
 package io.omnirelay.cli.mesh.peers;
 
+import io.meshkit.api.RegistryException;
 import io.omnirelay.agent.consul.ConsulSettings;
 import io.omnirelay.cli.common.StateDirectory;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -105,7 +107,8 @@ final class ConsulOptions {
             if (!nodeMeta.isEmpty()
                     || Stream.of(tokenFile, node, advertise, datacenter, directory, oldAgent, oldTokenFile, dns)
                             .anyMatch(Objects::nonNull)) {
-                throw PeerErrors.consulApiMissing();
+                throw RegistryException.invalid(
+                        "the --consul options need --consul-api", "Add --consul-api 127.0.0.1:8500.");
             }
             return null;
         }
@@ -113,20 +116,29 @@ final class ConsulOptions {
         String token = token(tokenFile);
         if (tokenFile == null ? !address.getAddress().isLoopbackAddress() : token.length() < TOKEN_CHARS_MIN) {
             throw tokenFile == null
-                    ? PeerErrors.consulApiUnprotected(listen, TOKEN_CHARS_MIN)
-                    : PeerErrors.tokenTooShort(tokenFile, TOKEN_CHARS_MIN);
+                    ? consulApiUnprotected(listen, TOKEN_CHARS_MIN)
+                    : RegistryException.invalid(
+                            "the token in " + tokenFile + " is too short",
+                            "Use a random token of " + TOKEN_CHARS_MIN + " or more characters.");
         }
         URI oldUrl = oldAgent == null ? null : url("--consul-old-agent", oldAgent);
         if (oldUrl != null && isSame(address, address(oldUrl))) {
-            throw PeerErrors.oldAgentIsThisAgent();
+            throw RegistryException.invalid(
+                    "--consul-old-agent is this agent's own address",
+                    "Move the Consul agent to another port, and pass that address with --consul-old-agent.");
         }
         String name = node == null ? hostName() : node;
         if (!name.matches("[A-Za-z0-9][\\w.-]{0,63}") || (node == null && name.startsWith("localhost"))) {
-            throw PeerErrors.invalidNodeName(name);
+            throw RegistryException.invalid(
+                    "cannot use '" + name + "' as this agent's Consul node name",
+                    "Pass --consul-node with a unique name of up to 64 letters, digits, dots, - and _, starting with a"
+                            + " letter or digit. The default is the host name, unless it begins with localhost.");
         }
         if (advertise != null
                 && (!advertise.matches("[\\w.-]+|[0-9A-Fa-f.]*(:[0-9A-Fa-f.]*){2,7}") || advertise.matches("[0.:]+"))) {
-            throw PeerErrors.invalidAdvertiseAddress(advertise);
+            throw RegistryException.invalid(
+                    "--consul-advertise: '" + advertise + "' is not a valid address to advertise",
+                    "Pass a reachable IP address or host name, without a port.");
         }
         return new ConsulSettings(
                 address,
@@ -144,16 +156,21 @@ final class ConsulOptions {
     private ConsulSettings.@Nullable Dns dns() {
         if (dnsListen == null) {
             if (dnsDomain != null || dnsOnlyPassing) {
-                throw PeerErrors.consulDnsMissing();
+                throw RegistryException.invalid(
+                        "--consul-dns-domain and --consul-dns-only-passing need --consul-dns",
+                        "Add --consul-dns 127.0.0.1:8600.");
             }
             return null;
         }
         String domain = Objects.requireNonNullElse(dnsDomain, "consul").replaceFirst("\\.$", "");
         if (!domain.matches("(?=.{1,128}$)[\\w-]{1,63}(\\.[\\w-]{1,63})*")) {
-            throw PeerErrors.invalidDnsDomain(domain);
+            throw RegistryException.invalid(
+                    "'" + domain + "' is not a valid DNS domain", "Pass a name such as consul or consul.example.");
         }
         if (datacenter != null && !datacenter.matches("[\\w-]{1,63}")) {
-            throw PeerErrors.invalidDatacenter(datacenter);
+            throw RegistryException.invalid(
+                    "the datacenter '" + datacenter + "' cannot be part of a DNS name",
+                    "Pass --consul-datacenter with a name of up to 63 letters, digits, - and _.");
         }
         return new ConsulSettings.Dns(address(url("--consul-dns", dnsListen)), domain, dnsOnlyPassing);
     }
@@ -168,14 +185,19 @@ final class ConsulOptions {
             }
             throw new URISyntaxException(text, "no host and port");
         } catch (URISyntaxException e) {
-            throw PeerErrors.invalidHostAndPort(option, text);
+            throw RegistryException.invalid(
+                    option + " needs a host and a port, not '" + text + "'",
+                    option.equals("--consul-api") && text.startsWith("https://")
+                            ? "Omit https://, because this agent serves only plain HTTP."
+                            : "Specify HOST:PORT, for example 127.0.0.1:8500.");
         }
     }
 
     private static InetSocketAddress address(URI url) {
         InetSocketAddress address = new InetSocketAddress(url.getHost(), url.getPort());
         if (address.isUnresolved()) {
-            throw PeerErrors.unresolvedHost(url);
+            throw RegistryException.invalid(
+                    "cannot resolve the host name " + url.getHost(), "Check the name, or use an IP address.");
         }
         return address;
     }
@@ -191,11 +213,15 @@ final class ConsulOptions {
         try {
             String token = file == null ? "" : TextFiles.read(file).strip();
             if (!token.matches("\\p{Graph}*")) {
-                throw PeerErrors.malformedToken(file);
+                throw RegistryException.invalid(
+                        "the token in " + file + " contains whitespace or characters other than printable ASCII",
+                        "Put only the token in the file.");
             }
             return token;
         } catch (IOException e) {
-            throw PeerErrors.unreadableTokenFile(file, e);
+            throw RegistryException.invalid(
+                    "cannot read the token file " + file + ": " + FileErrors.reason(e),
+                    "Check its path and permissions.");
         }
     }
 
@@ -207,7 +233,8 @@ final class ConsulOptions {
                     ? Files.readAllLines(file).getFirst()
                     : InetAddress.getLocalHost().getHostName();
         } catch (IOException e) {
-            throw PeerErrors.hostNameUnknown(e);
+            throw RegistryException.invalid(
+                    "cannot find the name of this host: " + e.getMessage(), "Pass --consul-node NAME.");
         }
     }
 
@@ -223,11 +250,24 @@ final class ConsulOptions {
                 }
             }
         } catch (SocketException e) {
-            throw PeerErrors.hostAddressesUnknown(e);
+            throw RegistryException.invalid(
+                    "cannot list this host's addresses: " + e.getMessage(), "Pass --consul-advertise HOST.");
         }
         if (addresses.size() > 1) {
-            throw PeerErrors.severalHostAddresses(addresses);
+            throw RegistryException.invalid(
+                    "cannot choose an address to advertise, because this host has several: "
+                            + String.join(", ", addresses),
+                    "Choose one with --consul-advertise.");
         }
         return addresses.isEmpty() ? "127.0.0.1" : addresses.getFirst();
+    }
+
+    private static RegistryException consulApiUnprotected(String address, int tokenCharsMin) {
+        return RegistryException.invalid(
+                "--consul-api " + address
+                        + " needs a token: it is not a loopback address, so other hosts could use this agent's"
+                        + " permissions",
+                "Listen on 127.0.0.1, or pass --consul-token-file with a random token of " + tokenCharsMin
+                        + " or more characters.");
     }
 }

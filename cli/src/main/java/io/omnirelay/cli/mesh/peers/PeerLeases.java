@@ -1,6 +1,7 @@
 package io.omnirelay.cli.mesh.peers;
 
 import com.google.protobuf.util.Durations;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.LeaseStatus;
 import io.meshkit.v1.ListLeasesRequest;
@@ -56,7 +57,8 @@ final class PeerLeases {
 
     static int list(MeshCommand mesh, ListPeersRequest request, ListFlags flags) {
         if (mesh.global().format() != Format.TABLE) {
-            throw PeerErrors.leasesWithoutTable();
+            throw RegistryException.invalid(
+                    "--leases supports only table output", "Omit --json and --output, or omit --leases.");
         }
         try (Session session = mesh.session()) {
             Iterator<Peer> peers = session.visible()

@@ -50,7 +50,10 @@ record PeerRegistration(MeshCommand mesh, RegisterPeerRequest request, MutationF
             if (e.code() != ErrorCode.ALREADY_EXISTS) {
                 throw e;
             }
-            throw PeerErrors.alreadyRegistered(e);
+            throw new RegistryException(e.detail().toBuilder()
+                    .setHint("Add --replace to replace the peer. To change single fields, use for example: omnirelay"
+                            + " mesh peers update ID --zone ZONE")
+                    .build());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh.peers;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.agent.supervise.EventLog;
 import io.omnirelay.agent.supervise.LocalService;
 import io.omnirelay.agent.supervise.ServiceRun;
@@ -94,7 +96,8 @@ public final class RunCommand implements Callable<Integer> {
                     checks.checks(),
                     checks.timing());
         } catch (IllegalArgumentException e) {
-            throw PeerErrors.invalidService(e);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), "See omnirelay mesh run --help", e);
         }
     }
 

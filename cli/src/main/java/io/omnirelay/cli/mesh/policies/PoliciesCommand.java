@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.policies;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.DeleteActionPolicyRequest;
@@ -75,8 +74,8 @@ public final class PoliciesCommand {
     }
 
     @Command(
-            description =
-                    "Creates or replaces a policy. It refuses to reset settings that are not specified, unless --replace is set.")
+            description = "Creates or replaces a policy. It refuses to reset settings that are not specified, unless"
+                    + " --replace is set.")
     int put(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin PolicyFields fields,
@@ -102,8 +101,7 @@ public final class PoliciesCommand {
             }
             List<String> applicationCalls = ApplicationCalls.coveredBy(policy);
             if (!applicationCalls.isEmpty() && !allowLockout) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
+                throw RegistryException.precondition(
                         "this policy can lock applications out, because it covers calls that they send automatically: "
                                 + String.join(", ", applicationCalls),
                         "List only other RPCs with --rpc, or add --allow-lockout.");

@@ -2,7 +2,9 @@ package io.omnirelay.cli.mesh.services;
 
 import static io.omnirelay.cli.output.Json.quote;
 
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.OutputFile;
+import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +53,9 @@ record EnvoySecrets(Path certificateFile, Path caFile) {
                             + dataSource(key) + "}");
             write(files.caFile, "meshkit.ca", "validation_context: {trusted_ca: " + dataSource(ca) + "}");
         } catch (IOException e) {
-            throw ServiceErrors.sdsDirectoryNotWritable(targetDirectory, e);
+            throw RegistryException.invalid(
+                    "cannot write Envoy's SDS files to " + targetDirectory + ": " + FileErrors.reason(e),
+                    "Specify a writable directory with --sds-directory.");
         }
         return files;
     }

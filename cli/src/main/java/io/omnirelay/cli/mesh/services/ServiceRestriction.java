@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.services;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Service;
@@ -31,7 +32,9 @@ public final class ServiceRestriction {
 
     void requireAnyOption() {
         if (roles == null && !anyRole && selector == null && clusters == null) {
-            throw ServiceErrors.restrictionMissing();
+            throw RegistryException.invalid(
+                    "the command does not specify which peers belong to the service",
+                    "Specify --role, --selector, --cluster or --any-role.");
         }
     }
 

@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.services;
 
 import static io.omnirelay.cli.output.Json.quote;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.input.OptionValues;
@@ -51,7 +52,7 @@ record XdsBootstrap(
     /** Returns the bootstrap file for a client type. For Envoy, also writes the SDS files that it refers to. */
     String generate(String clientType) {
         if (sdsDirectory != null && !clientType.equals("envoy")) {
-            throw ServiceErrors.sdsDirectoryWithoutEnvoy();
+            throw RegistryException.invalid("--sds-directory applies only to envoy", "Omit --sds-directory.");
         }
         return switch (clientType) {
             case "grpc-java" ->
@@ -70,14 +71,22 @@ record XdsBootstrap(
                 requireCertificate(clientType);
                 yield envoyBootstrap();
             }
-            case "node", "grpc-js" -> throw ServiceErrors.nodeJsNotSupported();
+            case "node", "grpc-js" ->
+                throw RegistryException.invalid(
+                        "the xDS client of Node.js cannot connect to the registry, because it does not support a"
+                                + " custom CA",
+                        "Use DNS, the ResolveService RPC, or a local proxy instead; see"
+                                + " docs/guides/discovery-recipes.md");
             default -> throw OptionValues.invalid("CLIENT", clientType, "grpc-java, grpc or envoy");
         };
     }
 
     private void requireCertificate(String clientType) {
         if (context.certificate() == null || context.ca() == null) {
-            throw ServiceErrors.certificateMissing(clientType);
+            throw RegistryException.invalid(
+                    clientType + " needs a certificate and a CA, but the selected client.yaml does not have both",
+                    "Get them with omnirelay mesh bootstrap join --server HOST:PORT --token-file FILE --out DIR, then"
+                            + " pass that directory to --context.");
         }
     }
 

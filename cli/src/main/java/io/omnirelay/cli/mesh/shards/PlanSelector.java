@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.shards;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ListRebalancePlansRequest;
 import io.meshkit.v1.PageRequest;
@@ -10,6 +11,7 @@ import io.omnirelay.cli.common.Texts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +47,7 @@ final class PlanSelector {
                 ? plans.stream()
                         .max(Comparator.comparingLong(plan -> plan.getMeta().getCreateRevision()))
                         .map(RebalancePlan::getId)
-                        .orElseThrow(() -> PlanErrors.noneOpen(argument))
+                        .orElseThrow(() -> noneOpen(argument))
                 : requireSingle(openPlans, argument);
     }
 
@@ -72,11 +74,22 @@ final class PlanSelector {
 
     private static String requireSingle(List<RebalancePlan> openPlans, @Nullable String namespace) {
         if (openPlans.isEmpty()) {
-            throw PlanErrors.noneOpen(namespace);
+            throw noneOpen(namespace);
         }
         if (openPlans.size() > 1) {
-            throw PlanErrors.severalOpen(openPlans);
+            throw RegistryException.invalid(
+                    "there are several unfinished rebalance plans: "
+                            + openPlans.stream().map(RebalancePlan::getId).collect(Collectors.joining(", ")),
+                    "Specify one of them.");
         }
         return openPlans.getFirst().getId();
+    }
+
+    private static RegistryException noneOpen(@Nullable String namespace) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "there is no unfinished rebalance plan" + (namespace == null ? "" : " in namespace " + namespace),
+                "To list finished plans, run omnirelay mesh shards rebalance list. To create a plan, run: omnirelay"
+                        + " mesh shards rebalance plan NAMESPACE");
     }
 }

@@ -68,7 +68,10 @@ final class PlanWatch implements WatchView {
             if (!isSynced) {
                 return 0;
             }
-            throw PlanErrors.notFound(planId);
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "rebalance plan " + planId + " not found",
+                    "To list the plans, run: omnirelay mesh shards rebalance list");
         }
         return switch (plan.getState()) {
             case REBALANCE_PLAN_STATE_FAILED -> MOVES_FAILED_EXIT_CODE;

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.shards;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.DeleteShardRequest;
@@ -285,7 +284,8 @@ public final class ShardsCommand {
     @Command(
             name = "put",
             description =
-                    "Creates or replaces a shard. It refuses to reset settings that are not specified, unless --replace is set.")
+                    "Creates or replaces a shard. It refuses to reset settings that are not specified, unless --replace"
+                            + " is set.")
     int upsert(
             @Mixin ShardId id,
             @Option(
@@ -396,8 +396,7 @@ public final class ShardsCommand {
         try (Session session = mesh.session()) {
             Shard shard = session.client().shards().get(id.namespace, id.shard);
             if (shard.getStatusValue() > ShardStatus.SHARD_STATUS_ACTIVE_VALUE) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
+                throw RegistryException.precondition(
                         "shard " + id.name() + " is " + Names.format(shard.getStatus()),
                         "To have it served, run: omnirelay mesh shards set-status " + id.namespace + " " + id.shard
                                 + " active");

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.ops.audit;
 
 import com.google.protobuf.ByteString;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.AuditChain;
 import io.meshkit.client.Endpoint;
@@ -160,7 +161,7 @@ public final class AuditVerification {
         if (lastLink != null) {
             ByteString computedHash = AuditChain.hash(lastLink.hash(), entry);
             if (!computedHash.equals(entry.getHash())) {
-                throw AuditErrors.brokenChain(
+                throw brokenChain(
                         new Link(entry.getRevision(), entry.getHash()), new Link(entry.getRevision(), computedHash));
             }
         }
@@ -176,8 +177,21 @@ public final class AuditVerification {
             if (nodeHash.failure() == null
                     && nodeHash.revision() == position.revision()
                     && !nodeHash.hash().equals(position.hex())) {
-                throw AuditErrors.nodeHashDiffers(nodeHash, position);
+                throw RegistryException.of(
+                        ErrorCode.CORRUPTION,
+                        nodeHash.node() + " reports the audit hash " + nodeHash.hash() + " at revision "
+                                + position.revision() + ", but the audit entries hash to " + position.hex(),
+                        "To compare the nodes, run: omnirelay quorum hash");
             }
         }
+    }
+
+    private static RegistryException brokenChain(Link stored, Link computed) {
+        return RegistryException.of(
+                ErrorCode.CORRUPTION,
+                "audit entry " + stored.revision() + " breaks the hash chain: it has the hash " + stored.hex()
+                        + ", but its content hashes to " + computed.hex(),
+                "Verify with a client of the same version as the nodes, because an older one may not know all fields."
+                        + " If that fails too, this entry or an earlier one was modified.");
     }
 }

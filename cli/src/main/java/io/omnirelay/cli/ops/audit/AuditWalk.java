@@ -1,6 +1,7 @@
 package io.omnirelay.cli.ops.audit;
 
 import io.grpc.MethodDescriptor;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
@@ -149,6 +150,14 @@ public final class AuditWalk {
             }
         }
         long oldest = revisionBeforeOldest(count) + 1;
-        throw oldest > first ? AuditErrors.entryCompacted(first, oldest) : AuditErrors.entryMissing(first);
+        throw oldest > first
+                ? RegistryException.of(
+                        ErrorCode.COMPACTED,
+                        "audit entry " + first + " has been compacted",
+                        "Start at revision " + oldest + " or later, because that is the oldest available one.")
+                : RegistryException.of(
+                        ErrorCode.CORRUPTION,
+                        "the audit history is missing the entry for revision " + first,
+                        "To compare the nodes, run: omnirelay quorum hash");
     }
 }

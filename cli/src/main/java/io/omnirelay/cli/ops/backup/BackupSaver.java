@@ -16,7 +16,6 @@ import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.PendingFile;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
-import io.omnirelay.cli.snapshot.BackupErrors;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
 import io.omnirelay.cli.snapshot.RestorePointSelector;
@@ -65,7 +64,11 @@ public final class BackupSaver {
                 session.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
         this.backupStreamer = new RegistryBackup(session, streams, status.getClusterId(), bytesPerSecond, withTokens);
         if (withTokens && !session.rights().mayCallForAllRecords(SnapshotServiceGrpc.getListCredentialHashesMethod())) {
-            throw BackupErrors.tokensNotReadable();
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "no backup was saved, because this credential may not read the hashes of tokens, and a recovery"
+                            + " without them invalidates every token",
+                    "Use a credential with mesh.admin, or add --without-tokens.");
         }
     }
 
@@ -104,7 +107,7 @@ public final class BackupSaver {
         if (!withTokens
                 && folder.histories().stream()
                         .anyMatch(history -> history.newest().hasTokens())) {
-            throw BackupErrors.losesTokens(directory);
+            throw losesTokens(directory);
         }
         String name = "the new backup in " + directory.toAbsolutePath();
         try (PendingFile pendingFile = new PendingFile(OutputFile.resolveLinks(directory), "backup")) {
@@ -127,10 +130,13 @@ public final class BackupSaver {
             return;
         }
         if (!existing.header().getClusterId().equals(status.getClusterId())) {
-            throw BackupErrors.ofAnotherQuorum(file);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    file + " was not replaced, because it is a backup of another quorum",
+                    "Specify another file, or delete this one first.");
         }
         if (!withTokens && existing.hasTokens()) {
-            throw BackupErrors.losesTokens(file);
+            throw losesTokens(file);
         }
     }
 
@@ -273,5 +279,13 @@ public final class BackupSaver {
 
     private void warn(String text) {
         streams.err().println("warning: " + Visible.escapeLine(text));
+    }
+
+    private static RegistryException losesTokens(Path target) {
+        return RegistryException.of(
+                ErrorCode.ALREADY_EXISTS,
+                "no backup was saved, because " + target
+                        + " holds a backup with tokens, which one without them must not replace",
+                "Specify another file or directory.");
     }
 }

@@ -265,8 +265,7 @@ public final class SyncedFile {
                 "CONFIG_NAME", config.getName(), "CONFIG_REVISION", revision, "CONFIG_FILE", configFile.toString());
         Optional<String> failure = ShellCommand.run(command, variables, commands.timeout());
         if (failure.isPresent()) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED, option + " " + failure.get() + " for revision " + revision, hint);
+            throw RegistryException.precondition(option + " " + failure.get() + " for revision " + revision, hint);
         }
     }
 

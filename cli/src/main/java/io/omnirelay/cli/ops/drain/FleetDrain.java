@@ -123,8 +123,8 @@ public final class FleetDrain {
                 }
             }
         } catch (RegistryException e) {
-            if (DrainErrors.needsApproval(e)) {
-                throw DrainErrors.approvalRequired(e);
+            if (PeerDrain.needsApproval(e)) {
+                throw PeerDrain.approvalRequired(e);
             }
             printResumeHint();
             throw e;
@@ -243,7 +243,10 @@ public final class FleetDrain {
             streams.err().print("Press Enter when " + String.join(", ", batch) + " may serve again: ");
             streams.err().flush();
             if (new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine() == null) {
-                throw DrainErrors.notConfirmed();
+                throw RegistryException.invalid(
+                        "standard input ended before you confirmed that the peers may serve again",
+                        "The peers stay drained until you run omnirelay mesh peers resume ID for each. Next time, run"
+                                + " this command in a terminal, or use --exec.");
             }
             return Map.of();
         } catch (IOException e) {
@@ -269,7 +272,13 @@ public final class FleetDrain {
             }
         }
         if (!failures.isEmpty() && !poller.isStopped()) {
-            throw DrainErrors.commandFailed(failures);
+            throw RegistryException.precondition(
+                    "the --exec command failed for "
+                            + failures.entrySet().stream()
+                                    .map(failure -> failure.getKey() + " (" + failure.getValue() + ")")
+                                    .collect(Collectors.joining(", ")),
+                    "These peers stay drained, and later batches were not started. Once a peer works again, run:"
+                            + " omnirelay mesh peers resume ID");
         }
     }
 

@@ -37,7 +37,10 @@ public final class FleetResume {
         }
         if (!otherIds.isEmpty()) {
             if (ids.isEmpty()) {
-                throw DrainErrors.drainedOtherwise(selector, otherIds);
+                throw RegistryException.precondition(
+                        "no peer was resumed, because these are not recorded as drained with " + selector + ": "
+                                + String.join(", ", otherIds),
+                        "Resume them by id, or add --force to resume every drained peer that matches.");
             }
             streams.note("skipped, because another drain took them out of service: " + String.join(", ", otherIds));
         }
@@ -53,7 +56,7 @@ public final class FleetResume {
                             .getPeer())
                     .toList();
         } catch (RegistryException e) {
-            throw DrainErrors.needsApproval(e) ? DrainErrors.approvalRequired(e) : e;
+            throw PeerDrain.needsApproval(e) ? PeerDrain.approvalRequired(e) : e;
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.ops.drain;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Peer;
@@ -61,7 +63,10 @@ final class FleetSelector {
     List<Peer> requirePeers(Session session) {
         List<Peer> peers = peers(session);
         if (peers.isEmpty()) {
-            throw DrainErrors.noPeerMatches(text);
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "no peer matches " + text,
+                    "To list the peers, run: omnirelay mesh peers list -o wide");
         }
         return peers;
     }

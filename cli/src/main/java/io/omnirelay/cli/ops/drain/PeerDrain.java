@@ -237,7 +237,25 @@ public final class PeerDrain {
     private void requireDrained(String id) {
         Peer peer = get(id);
         if (peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
-            throw DrainErrors.resumedDuringDrain(peer);
+            throw RegistryException.precondition(
+                    "peer " + peer.getId() + " was returned to service by "
+                            + peer.getMeta().getUpdatedBy() + " before its drain had finished",
+                    "Check with that user, and then drain the peer again.");
         }
+    }
+
+    static boolean needsApproval(RegistryException error) {
+        return error.code() == ErrorCode.FORBIDDEN && error.detail().getField().equals("options.approvalId");
+    }
+
+    static RegistryException approvalRequired(RegistryException refusal) {
+        return new RegistryException(
+                refusal.detail().toBuilder()
+                        .setHint("An approval covers one change, so drain and resume each peer by its id, without"
+                                + " --selector. For example, run `omnirelay mesh peers drain ID --request-approval`,"
+                                + " and once that is approved, `omnirelay mesh peers drain ID --approval APPROVAL`."
+                                + " This command may have left peers drained; `omnirelay mesh peers list` shows them.")
+                        .build(),
+                refusal);
     }
 }

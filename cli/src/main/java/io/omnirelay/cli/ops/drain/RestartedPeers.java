@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.drain;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import io.omnirelay.cli.common.Poller;
@@ -57,6 +58,12 @@ final class RestartedPeers {
         return finder.apply(restarted.getId())
                 .filter(peer -> peer.getStatus() != PeerStatus.PEER_STATUS_LEFT
                         && peer.getLease().getId() == restarted.getLease().getId())
-                .orElseThrow(() -> DrainErrors.stoppedAfterRestart(restarted.getId()));
+                .orElseThrow(() -> RegistryException.precondition(
+                        "peer " + restarted.getId()
+                                + " stopped or lost its lease soon after it was returned to service",
+                        "No more peers were restarted. Check its log before you continue, because it may have"
+                                + " crashed. With --run, it is restarted again first, unless it had a new id or"
+                                + " you cordon it. `omnirelay mesh peers list` shows any peers that are still"
+                                + " drained."));
     }
 }

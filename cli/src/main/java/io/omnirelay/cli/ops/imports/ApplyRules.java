@@ -2,6 +2,7 @@ package io.omnirelay.cli.ops.imports;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Shard;
 import io.omnirelay.cli.adapters.FieldOwners;
@@ -116,7 +117,10 @@ public final class ApplyRules extends WriteRules {
         if (!storedSet.isEmpty()
                 && !storedSet.equals(options.set())
                 && !options.overrides().contains(Owner.SET)) {
-            throw SetErrors.belongsToAnotherSet(storedSet);
+            throw RegistryException.precondition(
+                    "the record belongs to the set " + storedSet
+                            + "; remove it from these files, or take it over with --override set",
+                    "");
         }
         return options.set();
     }

@@ -1,10 +1,12 @@
 package io.omnirelay.cli.ops.imports;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.output.Names;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,7 @@ final class LaterChanges {
                         && changeOf(entry, adapter, record)
                                 .filter(change -> !change.hasAfter())
                                 .isPresent()) {
-                    throw SetErrors.undoesDecision("it was deleted", entry);
+                    throw undoesDecision("it was deleted", entry);
                 }
             }
         });
@@ -51,7 +53,7 @@ final class LaterChanges {
                         // Files have set the field since, and may take that back.
                         undecided.remove(past.field());
                     } else if (planned != null && Objects.equals(planned.after(), past.before())) {
-                        throw SetErrors.undoesDecision(past.field() + " was changed", entry);
+                        throw undoesDecision(past.field() + " was changed", entry);
                     }
                 }
             }
@@ -77,5 +79,12 @@ final class LaterChanges {
                 .filter(change -> change.getKind().equals(adapter.kind().name())
                         && change.getName().equals(RecordKinds.nameOf(record)))
                 .findFirst();
+    }
+
+    private static RegistryException undoesDecision(String change, AuditEntry entry) {
+        return RegistryException.precondition(
+                "the file would undo a later decision: " + change + " by " + entry.getActor() + " at "
+                        + Names.format(entry.getTime()) + "; update the file, or add --override operator",
+                "");
     }
 }

@@ -77,7 +77,10 @@ public final class NamedSet {
             return true;
         });
         if (members.isEmpty() && apply.prune()) {
-            throw SetErrors.nothingToKeep(apply.set());
+            throw RegistryException.invalid(
+                    "the input has no records for the set " + apply.set() + ", so --prune would remove all of them",
+                    "Nothing was sent. Check the files. To remove a set's last record, use the delete command of its"
+                            + " kind.");
         }
         inventory = new SetInventory(client, options, apply.set());
         for (RecordAdapter kind : kinds.reversed()) {
@@ -93,7 +96,11 @@ public final class NamedSet {
         if (apply.prune() && departedNames.values().stream().anyMatch(names -> !names.isEmpty())) {
             // The export may have left out records that nobody wants to remove.
             records.limitedExport().ifPresent(file -> {
-                throw SetErrors.limitedExport(apply.set(), file);
+                throw RegistryException.invalid(
+                        "nothing was applied: the files lack records of the set " + apply.set() + ", and " + file
+                                + " is a limited export, which may have omitted them",
+                        "If the files have every record that the set should keep, delete the key \"limited\" from that"
+                                + " file.");
             });
         }
         inventory.save();
@@ -189,7 +196,8 @@ public final class NamedSet {
                     noteNotPruned(
                             kind,
                             name,
-                            "it does not exist, or this credential may not read it; the set stops tracking it, so delete it by hand if it exists");
+                            "it does not exist, or this credential may not read it; the set stops tracking it, so"
+                                    + " delete it by hand if it exists");
                 } else if (!Importer.hasCode(ErrorCode.NOT_FOUND, e)) {
                     run.report(ImportResult.failed(kind, kind.recordNamed(name), Importer.detail(e)));
                     return;

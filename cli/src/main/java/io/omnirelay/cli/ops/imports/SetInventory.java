@@ -110,15 +110,15 @@ final class SetInventory {
             }
         } catch (RegistryException e) {
             throw e.code() == ErrorCode.REVISION_MISMATCH || e.code() == ErrorCode.ALREADY_EXISTS
-                    ? SetErrors.changedConcurrently(set)
-                    : SetErrors.inventoryFailed(documentName(), e);
+                    ? changedConcurrently(set)
+                    : inventoryFailed(documentName(), e);
         }
     }
 
     /** Throws if another apply has written the inventory since this one read or wrote it. */
     void requireUnchanged() {
         if (read().getMeta().getModRevision() != stored.getMeta().getModRevision()) {
-            throw SetErrors.changedConcurrently(set);
+            throw changedConcurrently(set);
         }
     }
 
@@ -131,12 +131,15 @@ final class SetInventory {
             if (e.code() == ErrorCode.NOT_FOUND) {
                 return ConfigDocument.getDefaultInstance();
             }
-            throw SetErrors.inventoryFailed(documentName(), e);
+            throw inventoryFailed(documentName(), e);
         }
         if (!document.getMeta()
                 .getLabelsOrDefault(FieldOwners.INVENTORY_LABEL, "")
                 .equals(set)) {
-            throw SetErrors.notAnInventory(documentName(), set);
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "the config document " + documentName() + " exists, but is not the inventory of the set " + set,
+                    "Nothing was changed. Choose another name for the set.");
         }
         return document;
     }
@@ -147,5 +150,26 @@ final class SetInventory {
         } catch (CompletionException e) {
             throw new RegistryException(Importer.detail(e));
         }
+    }
+
+    private static RegistryException changedConcurrently(String set) {
+        return RegistryException.of(
+                ErrorCode.REVISION_MISMATCH,
+                "another apply has changed the set " + set + " meanwhile; apply the newest files again",
+                "Let only one job at a time apply a set.");
+    }
+
+    private static RegistryException inventoryFailed(String document, RegistryException cause) {
+        String hint = switch (cause.code()) {
+            case FORBIDDEN -> "The credential must be allowed to read and write this config document.";
+            case LIMIT_EXCEEDED -> "If the document is too large, split the records into several sets.";
+            default -> cause.detail().getHint();
+        };
+        return RegistryException.of(
+                cause.code(),
+                "cannot use the config document " + document + ", which lists the set's records: "
+                        + cause.detail().getMessage(),
+                hint,
+                cause);
     }
 }

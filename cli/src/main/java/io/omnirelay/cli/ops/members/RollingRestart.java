@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.members;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.v1.QuorumMember;
@@ -102,7 +103,11 @@ public final class RollingRestart {
                 current -> current.requireAccess().members().isEmpty()
                         ? Optional.of("no member answers yet")
                         : Optional.empty(),
-                unmetCondition -> RestartErrors.noMemberAnswers());
+                unmetCondition -> RegistryException.of(
+                        ErrorCode.NO_QUORUM,
+                        "cannot begin a rolling restart: no member answers",
+                        "Check that this machine can reach the members. If they are stopped, start them with their"
+                                + " service manager, or run: omnirelay quorum up"));
         // Beside a member that is too old, each member that came back with this version would refuse its clients.
         view.nodes().stream()
                 .map(QuorumView.NodeStatus::status)
@@ -118,7 +123,7 @@ public final class RollingRestart {
                 view = await(
                         othersTimeout,
                         current -> whyOthersNotServing(current, node),
-                        unmetCondition -> RestartErrors.notRestarted(node, unmetCondition));
+                        unmetCondition -> notRestarted(node, unmetCondition));
                 view = transferLeadership(view, node, othersTimeout, log);
             }
             if (stopped) {
@@ -130,7 +135,10 @@ public final class RollingRestart {
             view = await(
                     timeout,
                     current -> whyNotBack(current, node, startNanos),
-                    unmetCondition -> RestartErrors.notServingAfterRestart(node, unmetCondition));
+                    unmetCondition -> notReady(
+                            "timed out waiting for " + node + " to serve again after the restart command: "
+                                    + unmetCondition,
+                            "Check its log and omnirelay quorum status. If it needs more time, increase --wait."));
             if (stopped) {
                 break;
             }
@@ -147,7 +155,9 @@ public final class RollingRestart {
                 view.members().stream().map(QuorumMember::getNode).collect(Collectors.toCollection(TreeSet::new));
         if (onlyNode != null) {
             if (!members.contains(onlyNode)) {
-                throw RestartErrors.notMember(onlyNode, members);
+                throw RegistryException.invalid(
+                        "--node: " + onlyNode + " is not a member of the quorum",
+                        "Specify one of " + String.join(", ", members) + ".");
             }
             members.retainAll(Set.of(onlyNode));
         }
@@ -168,7 +178,10 @@ public final class RollingRestart {
     }
 
     private static QuorumMember member(QuorumView view, String node) {
-        return view.member(node).orElseThrow(() -> RestartErrors.memberRemoved(node));
+        return view.member(node)
+                .orElseThrow(() -> RegistryException.precondition(
+                        node + " was removed from the quorum during the rolling restart",
+                        "To list the remaining members, run: omnirelay quorum members list"));
     }
 
     private static boolean isResponding(QuorumView view, String node) {
@@ -226,7 +239,7 @@ public final class RollingRestart {
         QuorumView viewAfterTransfer = await(
                 timeout,
                 current -> attemptLeadershipTransfer(current, node),
-                unmetCondition -> RestartErrors.notRestarted(node, unmetCondition));
+                unmetCondition -> notRestarted(node, unmetCondition));
         if (!stopped) {
             log.accept(node + " transferred leadership to " + viewAfterTransfer.leader());
         }
@@ -283,7 +296,26 @@ public final class RollingRestart {
             Thread.sleep(PAUSE_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RestartErrors.interrupted(e);
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "the rolling restart was interrupted",
+                    "To check the members, run: omnirelay quorum status",
+                    e);
         }
+    }
+
+    private static RegistryException notRestarted(String node, String reason) {
+        return RegistryException.precondition(
+                node + " was not restarted: " + reason,
+                "All other members must be serving first. To check them, run: omnirelay quorum status");
+    }
+
+    /** Returns the error for a member that does not serve again after its restart. */
+    public static RegistryException notReady(String message, String hint) {
+        return new RegistryException(RegistryException.detail(ErrorCode.INTERNAL, message, hint)
+                .setCode("NOT_READY")
+                // Clear the flag that says whether a mutation was applied, because no mutation is involved.
+                .clearApplied()
+                .build());
     }
 }

@@ -30,7 +30,10 @@ public final class ScriptedRestart implements RollingRestart.Restarter {
         try {
             String failure = script.run(Map.of(node, variables)).get(node);
             if (failure != null) {
-                throw RestartErrors.commandFailed(node, failure);
+                throw RollingRestart.notReady(
+                        "the --exec command failed for " + node + ": " + failure,
+                        "The remaining members were not restarted. Check whether " + node
+                                + " is running: omnirelay quorum status");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.regions;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Failover;
@@ -120,10 +121,20 @@ public final class FailoverRun {
             return hasEnded() ? Optional.empty() : Optional.of(new Poller.UnmetCondition(text, text));
         });
         if (!hasEnded()) {
-            throw RegionErrors.failoverOutcomeUnknown(request);
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "the outcome of the failover to " + request.getRegion() + " is not known yet",
+                    "The failover continues without this command. To see its outcome, run: omnirelay mesh replication"
+                            + " status\nTo wait again, run omnirelay mesh clusters promote "
+                            + request.getRegion()
+                            + " --reason TEXT --ticket TICKET, with the same options as before. Do not repeat failback,"
+                            + " which would reverse a completed failover.");
         }
         if (failover().getStep() == FailoverStep.FAILOVER_STEP_ABORTED) {
-            throw RegionErrors.failoverAborted(failover());
+            throw RegistryException.precondition(
+                    "the failover was aborted: " + failover().getTo() + " did not catch up in time; "
+                            + failover().getFrom() + " stays the primary",
+                    "Nothing was lost. See `omnirelay mesh replication status`, or allow more time with --pause-max.");
         }
         return latestResponse.build();
     }
@@ -166,7 +177,11 @@ public final class FailoverRun {
                     && Regions.currentEpoch(reportedState).getEpoch()
                             > Regions.currentEpoch(latestResponse.getReplication())
                                     .getEpoch()) {
-                throw RegionErrors.failoverSuperseded(reportedState);
+                throw RegistryException.precondition(
+                        "another failover has happened since this one started; "
+                                + Regions.currentEpoch(reportedState).getRegion() + " is the primary in epoch "
+                                + Regions.currentEpoch(reportedState).getEpoch(),
+                        "To see both failovers, run: omnirelay mesh audit list --kind replication");
             }
             return;
         }

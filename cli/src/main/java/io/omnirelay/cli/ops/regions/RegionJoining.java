@@ -110,16 +110,27 @@ public final class RegionJoining {
                 .getReplication()
                 .getId()
                 .equals(primaryState.getReplication().getId())) {
-            throw RegionErrors.inAnotherReplication(followerState);
+            throw RegistryException.precondition(
+                    "the quorum to add is already the region " + followerState.getRegion()
+                            + " of another replication group, whose primary is "
+                            + Regions.currentEpoch(followerState.getReplication())
+                                    .getRegion(),
+                    "A quorum can belong to only one replication group. First run, with that quorum's context:"
+                            + " omnirelay mesh replication leave");
         }
         if (!followerState.getRegion().equals(name)) {
-            throw RegionErrors.addedUnderAnotherName(name, followerState);
+            throw RegistryException.precondition(
+                    "cannot add region " + name + ": the quorum in --from-context is already the region "
+                            + followerState.getRegion(),
+                    "Set --from-context to the client.yaml of the quorum that should become " + name + ".");
         }
     }
 
     private static Region buildRegion(String name, RegionState regionState, Session session) {
         if (regionState.getPrincipal().isEmpty()) {
-            throw RegionErrors.noReplicationCertificate(name);
+            throw RegistryException.precondition(
+                    "the quorum of " + name + " has no certificate for connecting to other regions",
+                    "Create one with `omnirelay quorum link`, or set replication.certificate; then restart its nodes.");
         }
         Region.Builder region = Region.newBuilder()
                 .setName(name)
@@ -179,7 +190,11 @@ public final class RegionJoining {
             String from, String to, String problem, Duration unreachableTimeout) {
         String text = from + " cannot reach " + to + ": " + problem;
         if (System.nanoTime() - lastContactNanos > unreachableTimeout.toNanos()) {
-            throw RegionErrors.unreachable(text);
+            throw RegistryException.precondition(
+                    text,
+                    "The region was added and keeps retrying. Each quorum must trust the other (omnirelay quorum link"
+                            + " --trust), and reach it at the addresses in its client.yaml. Fix that, then repeat this"
+                            + " command.");
         }
         return Optional.of(new Poller.UnmetCondition("waiting until " + from + " reaches " + to, text));
     }

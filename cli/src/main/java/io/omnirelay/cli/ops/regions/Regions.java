@@ -62,7 +62,9 @@ public final class Regions {
     }
 
     public static RegistryException notReplicated() {
-        return RegionErrors.notReplicated();
+        return RegistryException.precondition(
+                "replication between regions is not set up on this quorum",
+                "To start it with this quorum as the primary, run: omnirelay mesh replication start REGION");
     }
 
     public static boolean isInProgress(Failover failover) {
@@ -105,7 +107,8 @@ public final class Regions {
         if (statusOf(status, status.getOwn().getRegion()).getRegion().isEmpty()) {
             warnings.add(new CommandHint(
                     status.getOwn().getRegion()
-                            + " was removed from replication, and is read-only. To use it as an independent quorum, run",
+                            + " was removed from replication, and is read-only. To use it as an independent"
+                            + " quorum, run",
                     "omnirelay mesh replication leave"));
         }
         if (status.getOwn().getReplication().getFenced()) {

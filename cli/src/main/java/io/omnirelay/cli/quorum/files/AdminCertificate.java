@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum.files;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
@@ -39,10 +40,17 @@ public record AdminCertificate(Layout layout, ClientContext context) {
     public X509Certificate renew() throws IOException {
         Optional<X509Certificate> currentCertificate = current();
         if (currentCertificate.isEmpty()) {
-            throw QuorumFileErrors.noAdminCertificate();
+            throw RegistryException.precondition(
+                    "cannot renew the administrator's certificate: this context has no certificate issued by the"
+                            + " quorum's client CA",
+                    "Set --data to the directory that quorum init or quorum up created.");
         }
         if (!Files.exists(layout.tls("ca.key"))) {
-            throw QuorumFileErrors.clientCaKeyMissing(layout);
+            throw RegistryException.precondition(
+                    "cannot renew the administrator's certificate: the CA key " + layout.tls("ca.key")
+                            + " does not exist",
+                    "Set --data to the directory that quorum init or quorum up created. If the key is lost, run:"
+                            + " omnirelay quorum ca rotate client");
         }
         Path certificate = Objects.requireNonNull(context.certificate());
         Path key = Objects.requireNonNull(context.key());

@@ -1,6 +1,9 @@
 package io.omnirelay.cli.quorum.files;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
+import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
@@ -26,6 +29,9 @@ import java.util.stream.Stream;
  * adds the replication settings. Every step is idempotent.
  */
 public record LinkFiles(Layout layout) {
+    private static final String TRUST_HINT =
+            "Set --trust to the tls/ca.pem that quorum init or quorum up created for the other quorum.";
+
     private static final String SETTINGS =
             "replication: {certificate: tls/link.pem, key: tls/link.key, ca: ../tls/ca.pem}\n";
     private static final Pattern HAS_SETTINGS = Pattern.compile("(?m)^replication:");
@@ -48,7 +54,8 @@ public record LinkFiles(Layout layout) {
             try {
                 certificates = read(file);
             } catch (IOException e) {
-                throw QuorumFileErrors.trustFileUnreadable(file, e);
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST, file + " cannot be read: " + FileErrors.reason(e), TRUST_HINT, e);
             }
             // The quorum's own CAs come first, followed by those of the regions that it trusts. Below, generation() is
             // positive only for a CA of the given kind and quorum.
@@ -61,7 +68,8 @@ public record LinkFiles(Layout layout) {
                     .filter(ca -> QuorumAuthority.MEMBERS.generation(id, ca) > 0)
                     .toList();
             if (!isRoot(certificates.getFirst(), QuorumAuthority.CLIENTS) || clients.isEmpty() || members.isEmpty()) {
-                throw QuorumFileErrors.notQuorumTrustFile(file);
+                throw RegistryException.invalid(
+                        file + " does not begin with a quorum's client CA and member CA", TRUST_HINT);
             }
             return new Authorities(
                     clients.getLast(),

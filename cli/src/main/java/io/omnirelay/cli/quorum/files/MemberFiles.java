@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum.files;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.JoinAttempt;
 import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;
@@ -63,7 +64,9 @@ public final class MemberFiles {
     public NodeSpec readNodeSpec() throws IOException {
         Matcher listen = LISTEN.matcher(Files.readString(layout.config(node)));
         if (!listen.find()) {
-            throw QuorumFileErrors.foreignConfig(layout.config(node));
+            throw RegistryException.precondition(
+                    layout.config(node) + " already exists, and was not created by quorum join",
+                    "Specify another directory with --data.");
         }
         String host = listen.group(1) == null ? listen.group(2) : listen.group(1);
         return new NodeSpec(node, host, Integer.parseInt(listen.group(3)));
@@ -90,7 +93,10 @@ public final class MemberFiles {
         Path directory = staging.directory();
         SecretFiles.createDirectories(directory);
         if (Files.isSymbolicLink(directory) || !FileOwners.isOwnedByCurrentUser(directory)) {
-            throw QuorumFileErrors.unsafeKeyDirectory(directory);
+            throw RegistryException.precondition(
+                    directory + (Files.isSymbolicLink(directory) ? " is a symbolic link" : " belongs to another user")
+                            + ", so the member's key cannot be stored there",
+                    "Move it aside, or specify another directory with --data.");
         }
     }
 

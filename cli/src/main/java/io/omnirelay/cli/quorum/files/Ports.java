@@ -1,6 +1,7 @@
 package io.omnirelay.cli.quorum.files;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -34,7 +35,14 @@ public final class Ports {
             portsInUse(node).forEach(port -> usedPorts.add(port + " (" + node.node() + ")"));
         }
         if (!usedPorts.isEmpty()) {
-            throw QuorumFileErrors.portsInUse(usedPorts);
+            throw new RegistryException(ErrorDetail.newBuilder()
+                    .setCode(IN_USE)
+                    .setMessage("port " + String.join(", port ", usedPorts) + (usedPorts.size() == 1 ? " is" : " are")
+                            + " in use by another program")
+                    .setHint("Stop that program, or create a quorum on other ports: omnirelay quorum up --base-port N"
+                            + " --data DIR")
+                    .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                    .build());
         }
     }
 
@@ -43,7 +51,9 @@ public final class Ports {
         List<Integer> usedPorts = new ArrayList<>();
         for (int port = node.httpsPort(); port < node.httpsPort() + NodeSpec.PORTS_PER_NODE; port++) {
             if (port > PORT_MAX) {
-                throw QuorumFileErrors.portOutOfRange(port, PORT_MAX);
+                throw RegistryException.invalid(
+                        "a node would need port " + port + ", but the highest port is " + PORT_MAX,
+                        "Choose a lower --base-port.");
             }
             if (!isFree(node.host(), port, port == node.httpsPort())) {
                 usedPorts.add(port);

@@ -71,7 +71,9 @@ public final class QuorumFiles {
             }
         }
         if (hasOtherContent) {
-            throw QuorumFileErrors.directoryNotEmpty(directory);
+            throw RegistryException.precondition(
+                    directory + " is not empty and does not hold a quorum",
+                    "Specify an empty or new directory with --data.");
         }
     }
 

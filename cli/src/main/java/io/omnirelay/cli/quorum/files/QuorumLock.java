@@ -26,7 +26,9 @@ public final class QuorumLock implements AutoCloseable {
         FileLock lock = channel.tryLock();
         if (lock == null) {
             channel.close();
-            throw QuorumFileErrors.directoryLocked(layout);
+            throw RegistryException.precondition(
+                    "another command is starting or restarting nodes in " + layout.directory(),
+                    "Wait for it to finish.");
         }
         return new QuorumLock(channel);
     }

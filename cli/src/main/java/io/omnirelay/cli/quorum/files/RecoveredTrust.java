@@ -78,7 +78,7 @@ final class RecoveredTrust {
             }
         }
         if (!outdatedKinds.isEmpty()) {
-            throw QuorumFileErrors.keysOutOfDate(
+            throw keysOutOfDate(
                     survivingFiles.layout(),
                     outdatedKinds,
                     outdatedKinds.stream().map(this::describeRequiredKey).toList());
@@ -324,5 +324,19 @@ final class RecoveredTrust {
             QuorumFiles.write(to.resolve(name + ".pem"), newCredential.certificatePem());
             QuorumFiles.write(to.resolve(name + ".key"), newCredential.privateKeyPem());
         }
+    }
+
+    private static RegistryException keysOutOfDate(
+            Layout layout, List<QuorumAuthority> kinds, List<String> requiredKeys) {
+        return RegistryException.precondition(
+                "the keys in " + layout.tls() + " are out of date: " + String.join("; ", requiredKeys),
+                "Use the directory in which omnirelay quorum ca rotate was last run, or a later copy of it."
+                        + (kinds.stream().anyMatch(QuorumAuthority::isOnNodes)
+                                ? " The members have the keys of the workload CA and the member CA too: copy their"
+                                        + " tls/issuing-*.key to "
+                                        + layout.tls() + "."
+                                : "")
+                        + " If a key is lost and the quorum is still running, rotate that CA. If the quorum is lost"
+                        + " too, create a new quorum and run: omnirelay mesh backup restore DIR");
     }
 }

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum.files;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.RecoveryTask;
 import io.omnirelay.cli.common.ContextResolver;
@@ -61,12 +62,20 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
         }
         if (Files.isDirectory(sourcePath)
                 && BackupFolder.scanDirectory(sourcePath).isEmpty()) {
-            throw QuorumFileErrors.invalidRecoverySource(sourcePath, layout);
+            throw RegistryException.invalid(
+                    sourcePath + " is neither a member's data directory nor a directory of backups",
+                    "Specify a data directory or a backup with --from, for example: " + layout.directory()
+                            + "/node-1/data");
         }
         try (BackupFolder folder = BackupFolder.open(sourcePath, standardInput)) {
             RestorePoint point = new RestorePointSelector(folder, history, clusterId, notes).newest();
             if (!point.clusterId().equals(clusterId)) {
-                throw QuorumFileErrors.backupOfAnotherCluster(point, layout, clusterId);
+                throw RegistryException.precondition(
+                        "the backup is from another quorum: it belongs to quorum " + point.clusterId()
+                                + ", but " + layout.directory()
+                                + " belongs to quorum " + clusterId,
+                        "Set --data to the directory of the quorum that was backed up. To load the backup into a"
+                                + " different quorum, use: omnirelay mesh backup restore DIR");
             }
             point.verifyDigest();
             Path convertedBackup = scratch.resolve("backup");

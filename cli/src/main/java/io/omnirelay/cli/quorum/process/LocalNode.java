@@ -65,7 +65,10 @@ public final class LocalNode {
     public static List<LocalNode> requireLocal(Layout layout, List<Endpoint> endpoints) throws IOException {
         List<LocalNode> nodes = findLocal(layout, endpoints);
         if (nodes.isEmpty()) {
-            throw NodeProcessErrors.noLocalNodes(layout);
+            throw RegistryException.precondition(
+                    "no node of the quorum in " + layout.directory() + " is on this machine",
+                    "Start each node on its own host, with its service manager or with: omnirelay server run --config"
+                            + " FILE");
         }
         return nodes;
     }

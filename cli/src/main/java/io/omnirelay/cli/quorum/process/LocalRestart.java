@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum.process;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.installation.Installation;
@@ -26,6 +27,9 @@ public final class LocalRestart implements RollingRestart.Restarter {
      * How long a node may take to exit after SIGTERM before it is killed. The node's own shutdown timeout is shorter.
      */
     private static final Duration GRACE = Duration.ofSeconds(30);
+
+    private static final String RESTART_HINT =
+            "Restart the node with its service manager, or specify a restart command with --exec COMMAND.";
 
     private final Layout layout;
     private final List<String> localNodeIds;
@@ -66,7 +70,9 @@ public final class LocalRestart implements RollingRestart.Restarter {
         LocalNode node = LocalNode.findLocal(layout, endpoints).stream()
                 .filter(candidate -> candidate.node().equals(name))
                 .findFirst()
-                .orElseThrow(() -> NodeProcessErrors.noFilesToRestart(name, layout));
+                .orElseThrow(() -> RegistryException.precondition(
+                        name + " cannot be restarted from here: it has no files in " + layout.directory(),
+                        RESTART_HINT));
         Startup startup = new Startup(List.of(node), memberStatusPoll, streams);
         downtimeLock.lock();
         try {
@@ -82,7 +88,14 @@ public final class LocalRestart implements RollingRestart.Restarter {
         Startup.Result result = startup.run(installation, timeout);
         StartupState state = result.outcome().nodeStates().getFirst();
         if (state.state() != State.READY) {
-            throw NodeProcessErrors.notReadyAfterRestart(state, result.outcome());
+            throw RollingRestart.notReady(
+                    state.message().isEmpty()
+                            ? state.node() + " did not start, because it was removed from the quorum"
+                            : state.message(),
+                    "The remaining members were not restarted."
+                            + (result.outcome().isServing() ? " The quorum is still serving." : "")
+                            + " Before you resume the restart, check " + state.node()
+                            + " with: omnirelay quorum status");
         }
         NodeMarks marks = new NodeMarks(layout);
         // Records on disk that the node has served, so that later starts treat it as an existing member, not a new one.
@@ -94,7 +107,8 @@ public final class LocalRestart implements RollingRestart.Restarter {
         // Something else started the node if an unknown process locks its data directory, or if it runs without a pid
         // file.
         if (runningProcess.isEmpty() ? process.isDataLocked() : !Files.exists(layout.pid(process.node()))) {
-            throw NodeProcessErrors.startedElsewhere(process.node());
+            throw RegistryException.precondition(
+                    process.node() + " cannot be restarted from here: it was not started by quorum up", RESTART_HINT);
         }
         if (runningProcess.isPresent()) {
             StopOutcome outcome = process.stop(runningProcess.get(), GRACE);

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum.process;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
@@ -48,7 +49,13 @@ public final class RecoveryProcess {
         // The tool reads the file "task" in the scratch directory, and writes the file "report" there.
         int exitCode = process.onExit().join().exitValue();
         if (exitCode != 0) {
-            throw NodeProcessErrors.recoveryFailed(exitCode, LogTail.read(output, 0));
+            throw RegistryException.of(
+                    ErrorCode.INTERNAL,
+                    "the recovery process exited with code " + exitCode + ":\n"
+                            + String.join("\n", LogTail.read(output, 0)),
+                    "No data was changed. If the process ran out of memory, set a larger -Xmx in"
+                            + " OMNIRELAY_SERVER_JAVA_OPTS. If the source is damaged, specify another one with"
+                            + " --from.");
         }
         RecoveryReport report = RecoveryReport.parseFrom(Files.readAllBytes(scratch.resolve("report")));
         if (report.hasError()) {

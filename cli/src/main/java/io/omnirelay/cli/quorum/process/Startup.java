@@ -1,5 +1,7 @@
 package io.omnirelay.cli.quorum.process;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.ops.members.MemberPoll;
@@ -138,7 +140,11 @@ public final class Startup {
             Thread.sleep(POLL_INTERVAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw NodeProcessErrors.startInterrupted(e);
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "interrupted while waiting for the nodes to start",
+                    "To check them, run: omnirelay quorum status",
+                    e);
         }
     }
 

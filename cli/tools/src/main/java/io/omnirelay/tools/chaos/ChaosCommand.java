@@ -1,7 +1,6 @@
 package io.omnirelay.tools.chaos;
 
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.v1.NotifyTargets;
@@ -116,10 +115,8 @@ public final class ChaosCommand {
                 .normalize();
         try (Stream<Path> existingFiles = Files.list(Files.createDirectories(outputDirectory))) {
             if (existingFiles.findAny().isPresent()) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
-                        outputDirectory + " is not empty",
-                        "Specify a new directory with --out.");
+                throw RegistryException.invalid(
+                        outputDirectory + " is not empty", "Specify a new directory with --out.");
             }
         }
         SuiteRun.Builder run = SuiteRun.newBuilder()
@@ -170,8 +167,7 @@ public final class ChaosCommand {
                 .build();
         List<String> problems = ScenarioLint.validate(scenarioFile);
         if (!problems.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
+            throw RegistryException.invalid(
                     file + ":\n" + String.join("\n", problems),
                     "For the fields of a scenario, see docs/operations/chaos.md");
         }

@@ -1,6 +1,5 @@
 package io.omnirelay.tools.chaos;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Scenario;
 import io.meshkit.v1.ScenarioFile;
@@ -46,15 +45,12 @@ final class RunFlags {
 
     List<Scenario> select(ScenarioFile file) {
         if (context != null && !yes) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "injecting faults into the quorum of " + context + " requires confirmation",
-                    "Confirm with --yes.");
+            throw RegistryException.invalid(
+                    "injecting faults into the quorum of " + context + " requires confirmation", "Confirm with --yes.");
         }
         for (String name : only) {
             if (file.getScenariosList().stream().noneMatch(scenario -> hasIdOrTag(scenario, name))) {
-                throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST,
+                throw RegistryException.invalid(
                         "--only: no scenario has the id or tag " + name,
                         "To list the scenarios, run: omnirelay chaos list FILE");
             }

@@ -124,7 +124,7 @@ public final class CallTask<Q extends Message, R extends Message>
             } else if (started && deadlineNanos - context.nanoTime() > 0) {
                 attempt();
             } else {
-                giveUp(CallErrors.notStarted(window.size), null);
+                giveUp(notStarted(window.size), null);
             }
         });
         if (!context.schedule(ticket::expire, deadlineNanos - context.nanoTime())) {
@@ -419,9 +419,14 @@ public final class CallTask<Q extends Message, R extends Message>
     }
 
     private RegistryException unknownNode() {
-        return CallErrors.unknownNode(
-                settings.node(),
-                regionRoute.router().nodes().stream().map(NodeChannel::node).toList());
+        return RegistryException.invalid(
+                "no endpoint is known for node " + settings.node(),
+                "Specify one of these nodes: "
+                        + String.join(
+                                ", ",
+                                regionRoute.router().nodes().stream()
+                                        .map(NodeChannel::node)
+                                        .toList()) + ".");
     }
 
     @Override
@@ -489,5 +494,17 @@ public final class CallTask<Q extends Message, R extends Message>
         finish(
                 new CallReport(method.getBareMethodName(), info, null, detail),
                 () -> result.completeExceptionally(error));
+    }
+
+    private static Failure notStarted(int inFlight) {
+        ErrorDetail detail = RegistryException.detail(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the call was not sent, because it timed out in the client's queue behind " + inFlight
+                                + " calls in flight",
+                        "Send fewer concurrent calls, increase the timeout, or check the quorum with omnirelay quorum"
+                                + " status.")
+                .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                .build();
+        return new Failure(detail, false, false);
     }
 }

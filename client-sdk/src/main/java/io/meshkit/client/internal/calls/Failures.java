@@ -15,6 +15,12 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Objects;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Failures {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
+    private static final String TIMED_OUT = "the request timed out";
 
     private Failures() {}
 
@@ -63,24 +70,32 @@ public final class Failures {
         Throwable cause = status.getCause();
         // The kernel still accepts connections for a node that hangs, so their handshakes time out.
         if (cause != null && TlsFailures.refusal(cause) == Refusal.TIMEOUT) {
-            return new Failure(CallErrors.connectFailed(node, status), false, false);
+            return new Failure(connectFailed(node, status), false, false);
         }
         // Any other failed TLS handshake is a certificate problem, unless it failed only because the server does not
         // offer HTTP/3 (ALPN).
         Throwable http3Cause = findCause(cause, Http3ConnectException.class);
         if (findCause(cause, SSLHandshakeException.class) != null
                 && !(http3Cause instanceof Http3ConnectException http3Error && http3Error.kind() == Kind.ALPN)) {
-            return new Failure(CallErrors.tlsFailed(node, cause), false, false);
+            return new Failure(tlsFailed(node, cause), false, false);
         }
         // In TLS 1.3, the server rejects a certificate only after the client has finished its side of the handshake.
         ClientTlsFailure tlsFailure = ClientTlsFailure.of(cause);
         if (tlsFailure == ClientTlsFailure.CERTIFICATE_EXPIRED || tlsFailure == ClientTlsFailure.CERTIFICATE_REFUSED) {
-            return new Failure(CallErrors.certificateRejected(node, tlsFailure), false, false);
+            return new Failure(
+                    RegistryException.detail(
+                                    ErrorCode.UNAUTHENTICATED,
+                                    "TLS with " + node.endpoint() + " failed: " + tlsFailure.message(),
+                                    "Use a certificate of this quorum that is valid now. A workload whose certificate"
+                                            + " has expired must join again with a join token.")
+                            .build(),
+                    false,
+                    false);
         }
         if (neverSent(status)) {
-            return new Failure(CallErrors.connectFailed(node, status), false, false);
+            return new Failure(connectFailed(node, status), false, false);
         }
-        return new Failure(CallErrors.transportFailed(node, status), true, false);
+        return new Failure(transportFailed(node, status), true, false);
     }
 
     /**
@@ -119,7 +134,11 @@ public final class Failures {
                 || !previousFailure.fromNode()) {
             return detail;
         }
-        return CallErrors.timedOutAfter(detail, previousFailure.detail());
+        return detail.toBuilder()
+                .setMessage(TIMED_OUT + "; previous error: "
+                        + previousFailure.detail().getMessage())
+                .setHint(previousFailure.detail().getHint())
+                .build();
     }
 
     /**
@@ -133,7 +152,14 @@ public final class Failures {
                 .build();
         return switch (failure.code()) {
             case UNAUTHENTICATED, FORBIDDEN, LIMIT_EXCEEDED, INVALID_REQUEST -> unknown;
-            case OVERLOADED, NO_LEADER, NO_QUORUM -> CallErrors.outcomeUnknown(attempts, detail);
+            case OVERLOADED, NO_LEADER, NO_QUORUM ->
+                RegistryException.detail(
+                                ErrorCode.DEADLINE_EXCEEDED,
+                                "the outcome of the request is unknown after " + attempts
+                                        + (attempts == 1 ? " attempt" : " attempts") + "; last error: "
+                                        + detail.getMessage(),
+                                detail.getHint())
+                        .build();
             default -> detail.hasPrimary() || !failure.fromNode() || !isSameRegion ? unknown : detail;
         };
     }
@@ -157,5 +183,79 @@ public final class Failures {
             cause = cause.getCause();
         }
         return null;
+    }
+
+    private static ErrorDetail connectFailed(NodeChannel node, Status status) {
+        Throwable http3Cause = findCause(status.getCause(), Http3ConnectException.class);
+        String description =
+                http3Cause == null ? String.valueOf(status.getCause()) : "HTTP/3: " + http3Cause.getMessage();
+        // Shorten a refusal, because Netty's native transport adds error numbers that mean nothing to users.
+        String reason = description.toLowerCase(Locale.ROOT).contains(CallErrors.CONNECTION_REFUSED)
+                ? CallErrors.CONNECTION_REFUSED
+                : description;
+        return RegistryException.detail(
+                        ErrorCode.NO_QUORUM,
+                        "cannot connect to "
+                                + (node.endpoint().httpsPort() == 0
+                                        ? node.endpoint().toString()
+                                        : node.endpoint() + " or its HTTPS port "
+                                                + node.endpoint().httpsPort())
+                                + ": " + reason,
+                        "Check that the quorum is running and that the endpoints are correct."
+                                + (http3Cause == null
+                                        ? ""
+                                        : " HTTP/3 must be enabled on the node, and needs UDP access to its HTTPS"
+                                                + " port."))
+                .build();
+    }
+
+    private static ErrorDetail tlsFailed(NodeChannel node, @Nullable Throwable cause) {
+        Throwable handshake = findCause(cause, SSLHandshakeException.class);
+        String reason = handshake == null ? "" : ": " + handshake.getMessage();
+        return RegistryException.detail(
+                        ErrorCode.UNAUTHENTICATED, "TLS with " + node.endpoint() + " failed" + reason, tlsHint(cause))
+                .build();
+    }
+
+    /** Returns a hint for a TLS failure. Errors about validity dates usually mean that a clock is wrong. */
+    private static String tlsHint(@Nullable Throwable cause) {
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        if (findCause(cause, CertificateNotYetValidException.class) != null) {
+            return "The node's certificate is not valid yet, and the local time is " + now
+                    + ". Check this host's clock.";
+        }
+        if (findCause(cause, CertificateExpiredException.class) != null) {
+            return "The node's certificate has expired, and the local time is " + now
+                    + ". If this time is correct, renew the node's certificate.";
+        }
+        return "Check that the CA and the client certificate belong to this quorum.";
+    }
+
+    private static ErrorDetail transportFailed(NodeChannel node, Status status) {
+        ErrorCode code = Errors.codeOf(status);
+        // gRPC describes a timeout with the internal state of its channel.
+        String description = status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                ? TIMED_OUT
+                : Objects.requireNonNullElse(
+                        status.getDescription(), status.getCode().name());
+        String hint = switch (status.getCode()) {
+            case DEADLINE_EXCEEDED -> CallErrors.TIMEOUT_HINT;
+            // Causes are not sent over the network, so a status that has one was created in this process.
+            case CANCELLED ->
+                status.getCause() == null
+                        ? "The call was cancelled. If it ran out of time, increase the timeout. Otherwise, check"
+                                + " whether the client, the node or a proxy was shutting down."
+                        : "The cause is in the client: " + status.getCause();
+            case RESOURCE_EXHAUSTED ->
+                code == ErrorCode.LIMIT_EXCEEDED
+                        ? "Send or request less data in one call."
+                        : "Send fewer concurrent calls.";
+            case UNIMPLEMENTED -> "The node probably runs a version that does not support this call. Upgrade the node.";
+            case UNAVAILABLE -> "Check the connection to the node, and check the quorum with omnirelay quorum status.";
+            case INTERNAL -> "Check any proxy between the client and the node. If there is none, this may be a bug.";
+            default -> "Check the node's log, and check the quorum with omnirelay quorum status.";
+        };
+        return RegistryException.detail(code, "node " + node.endpoint() + ": " + description, hint)
+                .build();
     }
 }

@@ -169,7 +169,9 @@ final class NodeChannels {
 
     private int httpsPort(TransportKind kind) {
         if (endpoint.httpsPort() == 0) {
-            throw CallErrors.missingHttpsPort(kind, endpoint);
+            throw RegistryException.invalid(
+                    "transport " + kind + " needs the HTTPS port of " + endpoint.node() + ", which is not configured",
+                    "Add httpsPort to the endpoint, or use transport grpc.");
         }
         return endpoint.httpsPort();
     }

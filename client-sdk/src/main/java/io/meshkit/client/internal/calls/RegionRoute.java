@@ -1,6 +1,7 @@
 package io.meshkit.client.internal.calls;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.v1.ErrorDetail;
 import java.util.Set;
@@ -147,6 +148,18 @@ public final class RegionRoute {
         if (router == regions.home() || (failure.fromNode() && !failure.isCredentialError())) {
             return detail;
         }
-        return CallErrors.failedInPrimaryRegion(router.region(), failure, detail);
+        return failedInPrimaryRegion(router.region(), failure, detail);
+    }
+
+    private static ErrorDetail failedInPrimaryRegion(String region, Failure failure, ErrorDetail detail) {
+        String hint = failure.isCredentialError()
+                ? "Use a certificate or a JWT that all regions trust, create its binding in the primary region, and"
+                        + " trust the CA of every region. Tokens and local.* bindings are valid in one region only."
+                : "Check that the nodes of that region can be reached from here. If the region is lost, promote another"
+                        + " region.";
+        return detail.toBuilder()
+                .setMessage("in the primary region " + region + ": " + detail.getMessage())
+                .setHint(failure.code() == ErrorCode.FORBIDDEN ? (detail.getHint() + " " + hint).strip() : hint)
+                .build();
     }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.client.internal.shards;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.OwnedShard;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;
@@ -65,7 +67,8 @@ public final class HeldShard implements OwnedShard {
     @Override
     public MutationOptions guarded(MutationOptions options) {
         if (!isOwned()) {
-            throw OwnershipErrors.notOwned(this);
+            throw RegistryException.of(
+                    ErrorCode.LEASE_EXPIRED, this + " is no longer owned by this worker", "Stop working on the shard.");
         }
         return options.toBuilder()
                 .setFencingShard(namespace() + "/" + id())

@@ -1,5 +1,7 @@
 package io.meshkit.client.internal.shards;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardHolder;
@@ -172,7 +174,12 @@ final class ShardSlot {
                 && slowReport == null
                 && nowNanos - phaseStartNanos > SLOW_HANDLER_NANOS) {
             slowReport = supervision.part();
-            slowReport.degraded(OwnershipErrors.slowHandler(id, phase.handlerActivity(), SLOW_HANDLER_NANOS));
+            slowReport.degraded(RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "shard " + id + ": " + phase.handlerActivity() + " has not finished after "
+                            + TimeUnit.NANOSECONDS.toSeconds(SLOW_HANDLER_NANOS) + " s",
+                    "If it has thrown, see the earlier entry in this log. Otherwise take a thread dump to see"
+                            + " where it is blocked."));
         }
     }
 

@@ -3,6 +3,7 @@ package io.meshkit.client.internal.shards;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.HandlerCall.Method;
 import io.meshkit.client.internal.shards.ShardSlot.Phase;
+import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.v1.Shard;
 import java.util.Collection;
 import java.util.Comparator;
@@ -75,7 +76,7 @@ final class SlotWork {
             }
             Shard current = slot.assignedRecord;
             if (thrown != null && !preparation.isCancelled() && current != null) {
-                onStartFailed(slot, OwnershipErrors.handlerThrew("prepare", preparation, thrown));
+                onStartFailed(slot, handlerThrew("prepare", preparation, thrown));
                 if (slot.phase == Phase.CLAIMED) {
                     slot.failure = SlotReports.threw(slot.id, slot.epoch, call, thrown);
                     enter.accept(slot, Phase.STOPPED);
@@ -100,7 +101,7 @@ final class SlotWork {
             handler.discard(preparation, thrown -> {
                 slot.call = null;
                 if (thrown != null) {
-                    slot.supervision.degraded(OwnershipErrors.handlerThrew("discard", preparation, thrown));
+                    slot.supervision.degraded(handlerThrew("discard", preparation, thrown));
                 }
                 reconcile.accept(slot);
             });
@@ -129,7 +130,7 @@ final class SlotWork {
                     enter.accept(slot, Phase.SERVING);
                 }
             } else {
-                onStartFailed(slot, OwnershipErrors.handlerThrew("acquired", shard, thrown));
+                onStartFailed(slot, handlerThrew("acquired", shard, thrown));
                 if (!isAbandoned) {
                     slot.failure = SlotReports.threw(slot.id, slot.epoch, call, thrown);
                     onHandlerStopped(slot, shard, false);
@@ -228,7 +229,7 @@ final class SlotWork {
                         slot.supervision.succeeded();
                         onHandlerStopped(slot, shard, false);
                     } else {
-                        slot.supervision.failed(OwnershipErrors.handlerThrew("released", shard, thrown));
+                        slot.supervision.failed(handlerThrew("released", shard, thrown));
                         enter.accept(slot, Phase.DRAINING);
                         int generation = slot.generation;
                         eventLoop.schedule(
@@ -256,7 +257,7 @@ final class SlotWork {
         handler.lost(shard, thrown -> {
             slot.call = null;
             if (thrown != null) {
-                slot.supervision.degraded(OwnershipErrors.handlerThrew("lost", shard, thrown));
+                slot.supervision.degraded(handlerThrew("lost", shard, thrown));
             }
             if (slot.phase == Phase.LOSING) {
                 onHandlerStopped(slot, shard, true);
@@ -279,5 +280,9 @@ final class SlotWork {
         slot.call = call;
         slot.lastReport = null;
         return call;
+    }
+
+    private static RegistryException handlerThrew(String method, Object shard, Throwable thrown) {
+        return TaskErrors.thrownBy("the application's ShardHandler." + method + "() for " + shard, thrown);
     }
 }

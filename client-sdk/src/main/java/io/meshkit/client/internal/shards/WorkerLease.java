@@ -111,7 +111,10 @@ public final class WorkerLease {
             if (response != null && !response.getWorker().getAcceptsReports()) {
                 // A quorum below feature level 6 would count a shard that fails to start as served.
                 var unused = sendRemoveWorker(response.getWorker().getLease().getId(), Duration.ZERO, ttl);
-                events.refused(OwnershipErrors.registryTooOld());
+                events.refused(RegistryException.precondition(
+                        "the registry is too old for the workers of this SDK, because it is below feature" + " level 6",
+                        "Upgrade the registry to 0.6.0 or later and finalize the upgrade, then start the worker"
+                                + " again."));
             } else if (response != null) {
                 adoptLease(response.getWorker().getLease().getId(), sentNanos);
             } else if (rejection != null) {
@@ -130,9 +133,8 @@ public final class WorkerLease {
             events.refused(rejection);
             return;
         }
-        RegistryException problem = rejection.code() == ErrorCode.ALREADY_EXISTS
-                ? OwnershipErrors.nodeIdInUse(toString(), rejection)
-                : rejection;
+        RegistryException problem =
+                rejection.code() == ErrorCode.ALREADY_EXISTS ? nodeIdInUse(toString(), rejection) : rejection;
         supervision.retry(problem, () -> eventLoop.execute(this::register));
     }
 
@@ -171,7 +173,7 @@ public final class WorkerLease {
         if (leaseGuard == null) {
             return;
         }
-        supervision.failed(OwnershipErrors.workStopped(reason));
+        supervision.failed(workStopped(reason));
         stopKeepAlives();
         events.suspended();
         verifyLease(0);
@@ -233,7 +235,7 @@ public final class WorkerLease {
         stopKeepAlives();
         leaseId = 0;
         if (wasActive) {
-            supervision.failed(OwnershipErrors.workStopped("its lease has expired or was revoked"));
+            supervision.failed(workStopped("its lease has expired or was revoked"));
             events.suspended();
         }
         events.ended();
@@ -310,5 +312,23 @@ public final class WorkerLease {
     @Override
     public String toString() {
         return "worker " + worker.getNamespace() + "/" + worker.getNodeId();
+    }
+
+    private static RegistryException nodeIdInUse(String worker, RegistryException rejection) {
+        return RegistryException.of(
+                rejection.code(),
+                "another process has the peer id of " + worker
+                        + ", or an earlier process exited without deregistering: "
+                        + rejection.detail().getMessage(),
+                "Give each process its own peer id with ShardOwnerOptions.withNodeId(). This process gets its shards"
+                        + " when the other process's lease expires.");
+    }
+
+    private static RegistryException workStopped(String reason) {
+        return RegistryException.of(
+                ErrorCode.LEASE_EXPIRED,
+                "this worker has stopped serving its shards, because " + reason,
+                "The worker resumes automatically once it has a valid lease. If this repeats, check the connection to"
+                        + " the registry and the credential, and look for long pauses of this process.");
     }
 }

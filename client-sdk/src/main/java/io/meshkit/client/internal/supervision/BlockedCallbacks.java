@@ -1,5 +1,7 @@
 package io.meshkit.client.internal.supervision;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.threads.Scheduler;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,7 +67,10 @@ final class BlockedCallbacks {
             }
             calls.remove(this);
             report = supervision.part();
-            report.degraded(TaskErrors.callbackBlocked(description, thread, LIMIT_SECONDS));
+            report.degraded(RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    description + " has not returned for " + LIMIT_SECONDS + " s",
+                    "Take a thread dump to see where thread " + thread.getName() + " is blocked."));
         }
 
         synchronized void end() {

@@ -1,5 +1,6 @@
 package io.meshkit.client.internal.supervision;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.TaskStatus;
 import java.util.Locale;
@@ -14,7 +15,14 @@ public final class Problems {
     public static RegistryException of(Throwable failure) {
         boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
         Throwable cause = isWrapper && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof RegistryException error ? error : TaskErrors.callFailed(cause);
+        return cause instanceof RegistryException error
+                ? error
+                : RegistryException.of(
+                        ErrorCode.INTERNAL,
+                        "the call failed: " + TaskErrors.describe(cause),
+                        "See the stack trace of the cause. If it does not involve the application's code, report it as"
+                                + " a bug.",
+                        cause);
     }
 
     /** Returns a name such as "leader loop billing". */

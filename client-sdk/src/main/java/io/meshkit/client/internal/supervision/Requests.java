@@ -1,6 +1,7 @@
 package io.meshkit.client.internal.supervision;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.api.internal.RequestLimits;
 import java.time.Duration;
 
@@ -16,13 +17,16 @@ public final class Requests {
 
     public static void requireId(String subject, String id) {
         if (!RequestLimits.ID.matcher(id).matches()) {
-            throw TaskErrors.invalidId(subject, id);
+            throw RegistryException.invalid(
+                    "the " + subject + " \"" + id + "\" is invalid",
+                    "Use 1 to 128 letters, digits, dots, underscores or hyphens, and start with a letter or digit.");
         }
     }
 
     public static void requireTtl(Duration ttl) {
         if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
-            throw TaskErrors.ttlOutOfRange(ttl);
+            throw RegistryException.invalid(
+                    "the TTL " + Quantities.format(ttl) + " is out of range", "Use a TTL from 1 s to 1 day.");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.meshkit.client.internal.watches;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchEvent;
@@ -142,7 +143,10 @@ public final class InformerCache<T extends Message> {
 
     private void checkSize(int size) {
         if (size > recordsMax) {
-            throw WatchErrors.tooManyRecords(recordsMax);
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the informer's request matches more than its limit of " + recordsMax + " records (recordsMax)",
+                    "Raise recordsMax, or narrow the request's filter.");
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.client.CallReport;
 import io.meshkit.client.ResyncReason;
 import io.meshkit.client.RetryPolicy;
@@ -50,6 +51,9 @@ import org.jspecify.annotations.Nullable;
 final class WatchSource implements RegionDiscovery.ActiveCall {
     /** Every refusal is audited, so the delay after one grows to this multiple of the policy's maximum. */
     private static final int REFUSAL_BACKOFF_FACTOR = 10;
+
+    private static final String POSITION_UNKNOWN =
+            "the client has moved to another region, where the watch cannot resume from its last revision";
 
     private final Watches watches;
     private final CallContext context;
@@ -166,7 +170,9 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         NodeRouter router = regionRoute.selectRouter();
         NodeChannel pinned = regionRoute.pinnedChannel();
         if (pinned == null && regionRoute.pinnedNodeId() != null) {
-            end(WatchErrors.unknownNode(settings.node()));
+            end(RegistryException.invalid(
+                    "no endpoint is known for node " + settings.node(),
+                    "Specify the node id of one of the client's endpoints."));
             return true;
         }
         if (router.isBackingOff(pinned)) {
@@ -228,7 +234,10 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
 
     private void onMissingCredential(RegistryException cause) {
         watches.opening().leave(wake);
-        Failure failure = WatchErrors.missingCredential(cause);
+        Failure failure = WatchStream.localFailure(
+                ErrorCode.UNAUTHENTICATED,
+                "failed to get the bearer token: " + cause.detail().getMessage(),
+                "Check the client's token file or token supplier.");
         context.notifyCallEnded(new CallReport(spec.methodName(), null, null, failure.detail()));
         onRefusal(new RegistryException(failure.detail()));
     }
@@ -263,11 +272,12 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
             return;
         }
         if (settings.resync()) {
-            restart(ResyncReason.POSITION_UNKNOWN, WatchErrors.POSITION_UNKNOWN);
+            restart(ResyncReason.POSITION_UNKNOWN, POSITION_UNKNOWN);
             // The listener may block before the stream is read, and must not hold up the other watches.
             watches.opening().leave(wake);
         } else {
-            end(WatchErrors.positionUnknown());
+            end(RegistryException.of(
+                    ErrorCode.COMPACTED, POSITION_UNKNOWN, "Start a new watch from the initial state."));
         }
     }
 
@@ -276,7 +286,8 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
     public boolean checkRegion(long nowNanos) {
         WatchStream current = stream;
         if (current != null && regionRoute.needsReroute()) {
-            current.interrupt(WatchErrors.regionChanged());
+            current.interrupt(
+                    WatchStream.localFailure(ErrorCode.NO_QUORUM, "the client has moved to another region", ""));
         }
         return false;
     }
@@ -285,7 +296,8 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
     private void leaveUnhealthyNode(WatchStream current) {
         NodeChannel node = current.node();
         if (regionRoute.pinnedNodeId() == null && regionRoute.router().hasConfirmedNodeExcept(node)) {
-            current.interrupt(WatchErrors.nodeUnhealthy(node));
+            current.interrupt(WatchStream.localFailure(
+                    ErrorCode.NO_QUORUM, "node " + node.endpoint() + " is unreachable or unhealthy", ""));
         }
     }
 
@@ -308,7 +320,13 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         boolean wasOpened = resumeState.isOpened();
         WatchResumeState.Verdict verdict = resumeState.accept(message);
         if (verdict == WatchResumeState.Verdict.BROKEN) {
-            onStreamEnd(current, WatchErrors.protocolViolation(current.node(), resumeState.fault()));
+            onStreamEnd(
+                    current,
+                    WatchStream.localFailure(
+                            ErrorCode.INTERNAL,
+                            "node " + current.node().endpoint() + " violated the watch protocol: "
+                                    + resumeState.fault(),
+                            "Check the node's log."));
             return true;
         }
         if (!wasOpened) {
@@ -344,7 +362,13 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         if (!timer.hasPassed(silenceEndNanos)) {
             return false;
         }
-        onStreamEnd(current, WatchErrors.nodeSilent(current.node(), allowed));
+        onStreamEnd(
+                current,
+                WatchStream.localFailure(
+                        ErrorCode.NO_QUORUM,
+                        "node " + current.node().endpoint() + " sent no message on the watch stream for "
+                                + Quantities.format(allowed),
+                        ""));
         return true;
     }
 
@@ -375,7 +399,12 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
             return;
         }
         NodeChannel node = current.node();
-        Failure failure = streamFailure != null ? streamFailure : WatchErrors.streamEnded(node);
+        Failure failure = streamFailure != null
+                ? streamFailure
+                : WatchStream.localFailure(
+                        ErrorCode.NO_QUORUM,
+                        "node " + node.endpoint() + " ended the stream: it may be shutting down",
+                        "");
         if (!regionRoute.needsReroute()) {
             current.recordFailure(failure);
         }

@@ -7,6 +7,8 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ResponseInfo;
 import io.meshkit.client.internal.calls.AttemptPermit;
 import io.meshkit.client.internal.calls.Failures;
@@ -127,7 +129,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
     @Override
     public synchronized void connectionReplaced(Channel connection) {
         if (reservation != null && reservation.channel() == connection) {
-            interrupt(WatchErrors.connectionSilent(node()));
+            interrupt(localFailure(
+                    ErrorCode.NO_QUORUM, "nothing arrives on the connection to node " + node().endpoint(), ""));
         }
     }
 
@@ -243,5 +246,11 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
     @Override
     public void onClose(Status status, Metadata trailers) {
         add(new Arrival(null, status.isOk() ? null : Failures.fromWatchStatus(status, trailers, permit.node())));
+    }
+
+    static Failure localFailure(ErrorCode code, String message, String hint) {
+        boolean mayHaveBeenSent = true;
+        boolean fromNode = false;
+        return new Failure(RegistryException.detail(code, message, hint).build(), mayHaveBeenSent, fromNode);
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.client.internal.watches;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.TaskStatus;
 import io.meshkit.client.Watch;
@@ -89,7 +90,14 @@ final class WatchTask implements Watch {
         } catch (InformerFailedException e) {
             finish(e.error());
         } catch (RuntimeException | Error e) {
-            finish(closed ? null : WatchErrors.unexpected(e));
+            finish(
+                    closed
+                            ? null
+                            : RegistryException.of(
+                                    ErrorCode.INTERNAL,
+                                    "the watch failed: " + e,
+                                    "This may be a bug in the SDK. Please report it with the stack trace.",
+                                    e));
         }
         if (hasMore || wakeups.addAndGet(-handled) > 0) {
             watches.executor().execute(this::run);

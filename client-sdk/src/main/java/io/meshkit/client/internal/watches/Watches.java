@@ -1,6 +1,7 @@
 package io.meshkit.client.internal.watches;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.TaskStatus;
 import io.meshkit.client.Watch;
@@ -64,7 +65,11 @@ public final class Watches {
             throw new IllegalStateException("the client is closed");
         }
         if (runningWatches.size() >= WATCHES_MAX && !isExempt) {
-            throw WatchErrors.tooManyWatches(WATCHES_MAX);
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "this client already has " + WATCHES_MAX + " watches, which is its limit",
+                    "Close the watches, informers and caches that are no longer used, or share them."
+                            + " MeshKitClient.backgroundTasks() lists them.");
         }
         runningWatches.add(task);
     }

@@ -4,9 +4,11 @@ import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Permission;
 import io.meshkit.v1.Role;
 import java.util.List;
@@ -37,11 +39,23 @@ public final class AccessChecks {
     }
 
     static void checkPrincipal(String field, String principal, Check check) {
-        check.that(isPrincipal(principal), () -> AccessErrors.invalidPrincipal(field, principal));
+        check.that(
+                isPrincipal(principal),
+                () -> Errors.invalid(
+                        field,
+                        "invalid principal " + Check.quote(principal),
+                        "Use 1 to 256 letters, digits or the characters ._@:/+=-, starting with a letter or digit. The"
+                                + " prefixes "
+                                + String.join(" and ", Caller.RESERVED) + " are reserved."));
     }
 
     static void checkGroup(String field, String group, Check check) {
-        check.that(isGroup(group), () -> AccessErrors.invalidGroup(field, group));
+        check.that(
+                isGroup(group),
+                () -> Errors.invalid(
+                        field,
+                        "invalid group " + Check.quote(group),
+                        "Use 1 to 256 letters, digits or the characters ._@:/+=*-, starting with a letter or digit."));
     }
 
     /** Checks a list of group names. Every valid principal name is also a valid group name. */
@@ -58,15 +72,23 @@ public final class AccessChecks {
                 verbs.size(),
                 i -> check.that(
                         RPC_NAME.matcher(verbs.get(i)).matches(),
-                        () -> AccessErrors.invalidVerb(field + "[" + i + "]", verbs.get(i))));
+                        () -> Errors.invalid(
+                                field + "[" + i + "]",
+                                "invalid verb " + Check.quote(verbs.get(i)),
+                                "Specify the name of an RPC, such as CordonPeer.")));
     }
 
     static void checkRole(Role role, Check check) {
         check.id("role.name", role.getName())
-                .that(!role.getName().startsWith(BUILT_IN_ROLE_PREFIX), () -> AccessErrors.reservedRoleName(role))
+                .that(
+                        !role.getName().startsWith(BUILT_IN_ROLE_PREFIX),
+                        () -> Errors.invalid(
+                                "role.name",
+                                "the name " + role.getName() + " is reserved for built-in roles",
+                                "Choose a name that does not begin with '" + BUILT_IN_ROLE_PREFIX + "'."))
                 .meta("role.meta", role.getMeta())
                 .text("role.description", role.getDescription())
-                .that(role.getPermissionsCount() > 0, AccessErrors::roleWithoutPermissions)
+                .that(role.getPermissionsCount() > 0, AccessChecks::roleWithoutPermissions)
                 .atMost(DomainLimits.PERMISSIONS_MAX, role.getPermissionsCount(), "role.permissions", "elements");
         for (int i = 0; i < role.getPermissionsCount() && check.isClean(); i++) {
             Permission permission = role.getPermissions(i);
@@ -91,7 +113,9 @@ public final class AccessChecks {
         switch (binding.getSubjectCase()) {
             case PRINCIPAL -> checkPrincipal("binding.principal", binding.getPrincipal(), check);
             case GROUP -> checkGroup("binding.group", binding.getGroup(), check);
-            case SUBJECT_NOT_SET -> check.fail(AccessErrors.bindingWithoutSubject());
+            case SUBJECT_NOT_SET ->
+                check.fail(Errors.invalid(
+                        "binding.principal", "the binding has no subject", "Specify a principal or a group."));
         }
         if (binding.getBlocked()) {
             Blocks.check(binding, check);
@@ -102,7 +126,10 @@ public final class AccessChecks {
         check.id("binding.role", binding.getRole())
                 .that(
                         !binding.getRole().startsWith(BUILT_IN_ROLE_PREFIX) || hasBuiltInRole(binding),
-                        () -> AccessErrors.unknownBuiltInRole(binding))
+                        () -> Errors.invalid(
+                                "binding.role",
+                                "there is no built-in role " + Check.quote(binding.getRole()),
+                                "Use mesh.observe, mesh.read, mesh.operate, mesh.admin or a custom role."))
                 .ids("binding.namespaces", binding.getNamespacesList())
                 .ids("binding.clusters", binding.getClustersList())
                 .ids("binding.peerRoles", binding.getPeerRolesList())
@@ -117,5 +144,9 @@ public final class AccessChecks {
                 });
         LabelSelector.parse("binding.labelSelector", binding.getLabelSelector(), check);
         checkRpcNames("binding.verbs", binding.getVerbsList(), check);
+    }
+
+    private static ErrorDetail roleWithoutPermissions() {
+        return Errors.invalid("role.permissions", "the role has no permissions", "Specify at least one permission.");
     }
 }

@@ -1,11 +1,14 @@
 package io.meshkit.domain.access;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authority;
 import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import java.util.LinkedHashMap;
@@ -58,7 +61,12 @@ public final class AccessGate implements EntryApplier.AuthoritySource {
         @Override
         public @Nullable ErrorDetail checkAccess(Message operation, long timeMs) {
             // Only client RPCs have a rule. An operation without one is internal, and is allowed (null means no error).
-            return RpcRule.of(operation) == null ? null : AccessErrors.callerRequired(operation);
+            return RpcRule.of(operation) == null
+                    ? null
+                    : Errors.of(
+                            ErrorCode.FORBIDDEN,
+                            Requests.rpcName(operation) + " cannot be called with the registry's internal identity",
+                            "Send the request as an authenticated client.");
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.BindingMutationResponse;
 import io.meshkit.v1.ErrorDetail;
@@ -71,7 +72,11 @@ public final class BindingHandlers {
         if (!binding.getBlocked()
                 && !AccessChecks.hasBuiltInRole(binding)
                 && !ROLE.exists(context.view(), ROLE.ref(role))) {
-            return Decision.refuse(AccessErrors.roleNotFound(role));
+            return Decision.refuse(Errors.missingReference(
+                    "binding.role",
+                    "role",
+                    role,
+                    "Create the role first, or use mesh.observe, mesh.read, mesh.operate or mesh.admin."));
         }
         boolean unchanged = existingBinding != null && BINDING.sameContent(existingBinding, binding);
         ErrorDetail refusal = null;

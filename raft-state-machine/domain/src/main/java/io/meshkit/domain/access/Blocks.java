@@ -5,6 +5,7 @@ import static io.meshkit.domain.access.BindingKind.BINDING;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.ErrorDetail;
@@ -22,7 +23,7 @@ final class Blocks {
     static void check(Binding block, Check check) {
         Binding.Builder others =
                 block.toBuilder().clearId().clearMeta().clearPrincipal().clearBlocked();
-        check.that(others.build().equals(Binding.getDefaultInstance()), AccessErrors::blockWithOtherFields);
+        check.that(others.build().equals(Binding.getDefaultInstance()), Blocks::blockWithOtherFields);
     }
 
     static boolean isBlocked(StoreView view, String principal) {
@@ -34,7 +35,7 @@ final class Blocks {
         return bindingsOf(view, principal).stream()
                 .filter(binding -> !binding.getBlocked())
                 .findFirst()
-                .map(AccessErrors::blockBesideBinding)
+                .map(Blocks::blockBesideBinding)
                 .orElse(null);
     }
 
@@ -55,5 +56,18 @@ final class Blocks {
                 .map(id -> BINDING.get(view, BINDING.ref(id)))
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    private static ErrorDetail blockWithOtherFields() {
+        return Errors.invalid(
+                "binding.blocked",
+                "a binding that blocks must have a principal, and no role, restriction or expiry",
+                "Remove the other fields.");
+    }
+
+    private static ErrorDetail blockBesideBinding(Binding binding) {
+        return Errors.precondition(
+                binding.getPrincipal() + " cannot be blocked while it has the binding " + binding.getId(),
+                "Revoke its bindings first, or run: omnirelay mesh access end PRINCIPAL");
     }
 }

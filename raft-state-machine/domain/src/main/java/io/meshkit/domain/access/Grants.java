@@ -1,10 +1,13 @@
 package io.meshkit.domain.access;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authority;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.storage.StoreView;
@@ -27,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * comparison. Immutable.
  */
 public final class Grants implements Authority {
+    private static final String WHOAMI_HINT = " To see what the bindings cover, run: omnirelay mesh whoami";
+
     private final Caller caller;
     private final Scope unrestrictedScope;
     private final List<Grant> restrictedGrants;
@@ -104,7 +109,10 @@ public final class Grants implements Authority {
         if (invalidReason == null && timeMs < credentialExpiresAtMs) {
             return null;
         }
-        return AccessErrors.invalidCredential(invalidReason, caller);
+        return Errors.of(
+                ErrorCode.UNAUTHENTICATED,
+                invalidReason == null ? "the credential of " + caller.principal() + " has expired" : invalidReason,
+                "Authenticate with a valid token or certificate.");
     }
 
     /** Returns an error unless the caller may use the RPC on at least some records. */
@@ -121,7 +129,11 @@ public final class Grants implements Authority {
                 return null;
             }
         }
-        return AccessErrors.scopeMissing(caller, rule);
+        return Errors.of(
+                ErrorCode.FORBIDDEN,
+                caller.principal() + " may not use " + rule.rpcName(),
+                "This RPC requires the scope " + RpcRule.scopeName(rule.scope())
+                        + ", which an administrator can grant.");
     }
 
     /** Returns an error unless the caller may use the RPC on all records. */
@@ -135,7 +147,7 @@ public final class Grants implements Authority {
                 return null;
             }
         }
-        return AccessErrors.limitedToSomeRecords(caller, rule);
+        return limitedToSomeRecords(caller, rule);
     }
 
     /** Returns an error unless the caller may use the RPC on the target record. */
@@ -150,19 +162,19 @@ public final class Grants implements Authority {
                 return null;
             }
         }
-        return AccessErrors.recordNotCovered(caller, rule);
+        return recordNotCovered(caller, rule);
     }
 
     @Override
     public @Nullable ErrorDetail checkAccess(Message operation, long timeMs) {
         RpcRule rule = RpcRule.of(operation);
-        return rule == null ? AccessErrors.internalOperation(caller, operation) : checkAccess(rule, timeMs);
+        return rule == null ? internalOperation(caller, operation) : checkAccess(rule, timeMs);
     }
 
     @Override
     public @Nullable ErrorDetail checkAccessToAllRecords(Message operation, long timeMs) {
         RpcRule rule = RpcRule.of(operation);
-        return rule == null ? AccessErrors.internalOperation(caller, operation) : checkAccessToAllRecords(rule, timeMs);
+        return rule == null ? internalOperation(caller, operation) : checkAccessToAllRecords(rule, timeMs);
     }
 
     @Override
@@ -170,7 +182,7 @@ public final class Grants implements Authority {
             Message operation, RecordRef<T> ref, @Nullable T record, long timeMs) {
         RpcRule rule = RpcRule.of(operation);
         if (rule == null) {
-            return AccessErrors.internalOperation(caller, operation);
+            return internalOperation(caller, operation);
         }
         if (RpcRule.includes(unrestrictedScope, rule.scope())) {
             return checkCredential(timeMs);
@@ -183,7 +195,7 @@ public final class Grants implements Authority {
             Message operation, RecordRef<T> ref, @Nullable T record, long timeMs) {
         RpcRule rule = RpcRule.of(operation);
         if (rule == null) {
-            return AccessErrors.internalOperation(caller, operation);
+            return internalOperation(caller, operation);
         }
         return checkAccessToSystemRecord(rule, ref, record, timeMs);
     }
@@ -193,7 +205,11 @@ public final class Grants implements Authority {
             RpcRule rule, RecordRef<T> ref, @Nullable T record, long timeMs) {
         return checkAccess(rule.withScope(Scope.SCOPE_ADMIN), ref, record, timeMs) == null
                 ? null
-                : AccessErrors.systemRecord(caller, rule, ref);
+                : Errors.of(
+                        ErrorCode.FORBIDDEN,
+                        caller.principal() + " may not use " + rule.rpcName() + " on "
+                                + ref.kind().name() + " " + ref.name() + ", which configures the registry itself",
+                        "Use a credential with the scope mesh.admin.");
     }
 
     @Override
@@ -264,7 +280,7 @@ public final class Grants implements Authority {
             }
         }
         ErrorDetail error = checkAccess(rule, timeMs);
-        return error != null ? error : AccessErrors.recordNotCovered(caller, rule);
+        return error != null ? error : recordNotCovered(caller, rule);
     }
 
     /** Returns an error unless the request can match only records that the caller's bindings cover. */
@@ -278,7 +294,9 @@ public final class Grants implements Authority {
                     && grant.allows(rule, timeMs)
                     && grant.narrowing() != null
                     && grant.narrowing().canBeFilterOf(request, rule)) {
-                return AccessErrors.filterRequired(caller, rule);
+                return limitedToSomeRecords(caller, rule).toBuilder()
+                        .setHint("Restrict the request to those records." + WHOAMI_HINT)
+                        .build();
             }
         }
         return error;
@@ -337,5 +355,26 @@ public final class Grants implements Authority {
     @Override
     public boolean isBlocked(StoreView view, String principal) {
         return Blocks.isBlocked(view, principal);
+    }
+
+    private static ErrorDetail limitedToSomeRecords(Caller caller, RpcRule rule) {
+        return Errors.of(
+                ErrorCode.FORBIDDEN,
+                caller.principal() + " may use " + rule.rpcName() + " only on the records that its role bindings cover",
+                "This request needs wider access, which an administrator can grant." + WHOAMI_HINT);
+    }
+
+    private static ErrorDetail recordNotCovered(Caller caller, RpcRule rule) {
+        return Errors.of(
+                ErrorCode.FORBIDDEN,
+                caller.principal() + " may not use " + rule.rpcName() + " on this record",
+                "None of the caller's role bindings covers the record. An administrator can grant one that does.");
+    }
+
+    private static ErrorDetail internalOperation(Caller caller, Message operation) {
+        return Errors.of(
+                ErrorCode.FORBIDDEN,
+                caller.principal() + " may not use the internal operation " + Requests.rpcName(operation),
+                "Only the registry itself can run this operation. Use a public RPC.");
     }
 }

@@ -10,6 +10,7 @@ import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.records.TokenBatches;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.ErrorDetail;
@@ -60,7 +61,11 @@ final class IssueTokenHandler extends RecordHandlerWrapper<IssueTokenRequest, Ac
     private static Decision<AccessToken> issue(
             CommandContext context, IssueTokenRequest request, @Nullable AccessToken existingToken) {
         if (existingToken != null) {
-            return Decision.refuse(AccessErrors.tokenExists(existingToken));
+            return Decision.refuse(Errors.alreadyExists(
+                    "token",
+                    existingToken.getId(),
+                    existingToken.getMeta().getModRevision(),
+                    "Retry the request to generate another token id."));
         }
         // Tokens that share a batch id can be revoked together, so the size of a batch is limited.
         ErrorDetail batchFullError = TokenBatches.checkNotFull(

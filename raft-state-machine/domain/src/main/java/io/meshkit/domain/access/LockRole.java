@@ -1,8 +1,10 @@
 package io.meshkit.domain.access;
 
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Permission;
 import java.util.List;
 
@@ -41,7 +43,21 @@ final class LockRole {
     }
 
     static void check(Binding binding, Check check) {
-        check.that(!lacksLocks(binding), AccessErrors::lockRoleWithoutLocks)
-                .that(isBoundBy(binding) || binding.getLocksCount() == 0, AccessErrors::locksWithoutLockRole);
+        check.that(!lacksLocks(binding), LockRole::lockRoleWithoutLocks)
+                .that(isBoundBy(binding) || binding.getLocksCount() == 0, LockRole::locksWithoutLockRole);
+    }
+
+    private static ErrorDetail lockRoleWithoutLocks() {
+        return Errors.invalid(
+                "binding.locks",
+                "a binding of the role " + NAME + " must list its locks",
+                "Specify the locks. If release 0.3.0 exported this binding, export it again with a newer CLI.");
+    }
+
+    private static ErrorDetail locksWithoutLockRole() {
+        return Errors.invalid(
+                "binding.role",
+                "a binding that is limited to locks needs the role " + NAME,
+                "Use the role " + NAME + ". To allow less, limit the binding's verbs.");
     }
 }

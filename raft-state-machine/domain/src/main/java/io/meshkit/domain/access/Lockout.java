@@ -3,10 +3,12 @@ package io.meshkit.domain.access;
 import io.meshkit.domain.access.AdminAccess.ProposedChange;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Role;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +57,10 @@ final class Lockout {
     private static @Nullable ErrorDetail checkAdminRemains(
             CommandContext context, ProposedChange change, String recordDescription) {
         return AdminAccess.adminBindings(context.view(), change).isEmpty()
-                ? AccessErrors.lastAdminGrant(recordDescription)
+                ? Errors.precondition(
+                        recordDescription + " is the last one that grants administrator access",
+                        "Grant mesh.admin to another principal first, in a binding without limits or an expiry time, or"
+                                + " use --force.")
                 : checkAdminExpiry(context, change, recordDescription);
     }
 
@@ -78,6 +83,10 @@ final class Lockout {
         if (after >= Math.min(before, context.timeMs() + MIN_REMAINING_ADMIN_ACCESS_MS)) {
             return null;
         }
-        return AccessErrors.adminAccessWouldEnd(recordDescription, after);
+        return Errors.precondition(
+                "without " + recordDescription + ", no administrator would have a valid credential"
+                        + (after == AdminAccess.NONE ? "" : " after " + Instant.ofEpochMilli(after)),
+                "First issue an administrator token that is valid for more than a week, or bind mesh.admin to the"
+                        + " SPIFFE id of a client certificate. To proceed anyway, use --force.");
     }
 }

@@ -8,16 +8,19 @@ import static io.meshkit.domain.services.ServiceKind.SERVICE;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.leadership.Fencing;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.services.ServiceSelector;
 import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.shards.ShardKind;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.storage.Cursor;
@@ -301,7 +304,7 @@ final class ReferenceAuthorizer {
 
     private void requireUnrestrictedBinding(String field) {
         if (firstError == null && !allowsAll(List.of())) {
-            firstError = AccessErrors.unrestrictedBindingRequired(
+            firstError = unrestrictedBindingRequired(
                     field, grants.caller(), Objects.requireNonNull(requestRule).rpcName());
         }
     }
@@ -331,11 +334,17 @@ final class ReferenceAuthorizer {
     private void recordFirstError(String field, String recordsDescription, List<RpcRule> rules) {
         firstError = Objects.requireNonNullElseGet(
                 firstError,
-                () -> AccessErrors.referenceForbidden(
+                () -> Errors.ofField(
+                        ErrorCode.FORBIDDEN,
                         field,
-                        recordsDescription,
-                        grants.caller(),
-                        withRequestRule(rules).map(RpcRule::rpcName).toList()));
+                        field + " refers to " + recordsDescription + ", for which "
+                                + grants.caller().principal() + " lacks permission",
+                        "Have an administrator grant one of these RPCs on the referenced records: "
+                                + String.join(
+                                        ", ",
+                                        withRequestRule(rules)
+                                                .map(RpcRule::rpcName)
+                                                .toList()) + "."));
     }
 
     private static RpcRule readRule(String rpcName) {
@@ -344,5 +353,15 @@ final class ReferenceAuthorizer {
 
     private static RpcRule writeRule(String rpcName) {
         return new RpcRule(rpcName, Scope.SCOPE_OPERATE, VerbKind.VERB_KIND_MUTATION, false);
+    }
+
+    private static ErrorDetail unrestrictedBindingRequired(String field, Caller caller, String rpcName) {
+        return Errors.ofField(
+                ErrorCode.FORBIDDEN,
+                field,
+                "a " + rpcName + " request refers to the whole registry, but " + caller.principal()
+                        + " may use this RPC only on some records",
+                "Have an administrator send the request, or grant " + rpcName
+                        + " in a role binding that covers all records.");
     }
 }

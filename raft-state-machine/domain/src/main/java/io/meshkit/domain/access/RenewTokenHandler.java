@@ -6,6 +6,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.RenewTokenRequest;
@@ -32,10 +33,15 @@ final class RenewTokenHandler extends AbstractCommandHandler<RenewTokenRequest> 
     public Reply decide(CommandContext context, RenewTokenRequest request) {
         AccessToken token = AccessResolver.token(context.view(), context.caller());
         if (token == null) {
-            return new Reply.Rejected(AccessErrors.credentialIsNotAToken());
+            return new Reply.Rejected(Errors.precondition(
+                    "the caller's credential is not a token that the registry has issued",
+                    "Renew a JWT at its issuer. To renew a workload certificate, run: omnirelay mesh bootstrap"
+                            + " renew DIR"));
         }
         if (!token.hasRenewalPeriod()) {
-            return new Reply.Rejected(AccessErrors.tokenNotRenewable());
+            return new Reply.Rejected(Errors.precondition(
+                    "the caller's token is not renewable",
+                    "Have an administrator run: omnirelay mesh access tokens make-renewable ID"));
         }
         long periodMs = Times.ms(token.getRenewalPeriod());
         long expiresAtMs = context.timeMs() + periodMs;

@@ -7,6 +7,7 @@ import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.DeleteRoleRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PutRoleRequest;
@@ -50,6 +51,12 @@ public final class RoleHandlers {
 
     private static Decision<Role> delete(CommandContext context, DeleteRoleRequest request, Role current) {
         int bindingCount = IndexScans.count(context.view(), BindingKind.byRolePrefix(current.getName()));
-        return bindingCount == 0 ? Decision.remove() : Decision.refuse(AccessErrors.roleInUse(current, bindingCount));
+        return bindingCount == 0
+                ? Decision.remove()
+                : Decision.refuse(Errors.precondition(
+                        "role " + current.getName() + " is still used by "
+                                + IndexScans.formatCount(bindingCount, "binding"),
+                        "Revoke its bindings first. To list them, run: omnirelay mesh access bindings list --role "
+                                + current.getName()));
     }
 }

@@ -8,12 +8,14 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MakeTokenRenewableRequest;
 import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.TokenMutationResponse;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -59,10 +61,14 @@ public final class TokenHandlers {
     private static Decision<AccessToken> makeRenewable(
             CommandContext context, MakeTokenRenewableRequest request, AccessToken storedToken) {
         if (!storedToken.hasExpiresAt()) {
-            return Decision.refuse(AccessErrors.tokenNeverExpires(storedToken));
+            return Decision.refuse(Errors.precondition(
+                    "token " + storedToken.getId() + " does not expire", "Keep using the token. It needs no renewal."));
         }
         if (Times.unixMs(storedToken.getExpiresAt()) <= context.timeMs()) {
-            return Decision.refuse(AccessErrors.tokenExpired(storedToken));
+            return Decision.refuse(Errors.precondition(
+                    "token " + storedToken.getId() + " has expired; it was valid until "
+                            + Instant.ofEpochMilli(Times.unixMs(storedToken.getExpiresAt())),
+                    "Issue a new token."));
         }
         long periodMs =
                 request.hasRenewalPeriod() ? Times.ms(request.getRenewalPeriod()) : TokenKind.lifetimeMs(storedToken);
@@ -71,7 +77,10 @@ public final class TokenHandlers {
             // would undo a reduction.
             return periodMs == Times.ms(storedToken.getRenewalPeriod())
                     ? Decision.put(storedToken)
-                    : Decision.refuse(AccessErrors.renewalPeriodDiffers(storedToken));
+                    : Decision.refuse(Errors.precondition(
+                            "token " + storedToken.getId()
+                                    + " is already renewable, and its renewal period cannot be changed",
+                            "Issue a new token with the period that you need."));
         }
         // Making a token renewable is as sensitive as issuing one, so the approval policies of IssueToken apply.
         context.applyPoliciesOf("IssueToken");

@@ -2,6 +2,8 @@ package io.meshkit.domain.audit;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.StateRows;
@@ -28,6 +30,7 @@ import io.meshkit.v1.AuditOutcome;
 import io.meshkit.v1.CountAuditRequest;
 import io.meshkit.v1.CountAuditResponse;
 import io.meshkit.v1.DeniedAttempt;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetAuditEntryRequest;
 import io.meshkit.v1.GetAuditEntryResponse;
 import io.meshkit.v1.ListAuditHeadsRequest;
@@ -75,7 +78,7 @@ public final class AuditQueries {
         }
         StateRow state = StateRows.read(view);
         if (revision < oldestRetainedRevision(state)) {
-            return new QueryResult.Refused(AuditErrors.entryCompacted(revision, oldestRetainedRevision(state), state));
+            return new QueryResult.Refused(entryCompacted(revision, oldestRetainedRevision(state), state));
         }
         AuditEntry entry = view instanceof VisibleRecords records
                 ? new VisibleJournal(records, "", "").entry(revision)
@@ -176,7 +179,7 @@ public final class AuditQueries {
         check.that(
                         request.getKind().isEmpty() || KINDS.contains(request.getKind()),
                         () -> Errors.unknownValue("kind", "kind", request.getKind(), KINDS))
-                .that(request.getName().isEmpty() || !request.getKind().isEmpty(), AuditErrors::nameWithoutKind)
+                .that(request.getName().isEmpty() || !request.getKind().isEmpty(), AuditQueries::nameWithoutKind)
                 .that(from >= 0, () -> Errors.negative("fromRevision", from))
                 .that(to >= 0, () -> Errors.negative("toRevision", to))
                 .that(to == 0 || from <= to, () -> Errors.reversedRevisions("toRevision", from, to))
@@ -250,5 +253,19 @@ public final class AuditQueries {
 
     private static long oldestRetainedRevision(StateRow state) {
         return StateRows.oldestRetainedRevision(state);
+    }
+
+    private static ErrorDetail entryCompacted(long revision, long oldestRevision, StateRow state) {
+        return RegistryException.detail(
+                        ErrorCode.COMPACTED,
+                        "audit entry " + revision + " has been compacted",
+                        "The oldest available entry is " + oldestRevision + ". Request that or a later one.")
+                .setCurrentRevision(state.getRevision())
+                .setLowWatermarkRevision(oldestRevision)
+                .build();
+    }
+
+    private static ErrorDetail nameWithoutKind() {
+        return Errors.invalid("name", "filtering by name requires a record kind", "Specify the kind too.");
     }
 }

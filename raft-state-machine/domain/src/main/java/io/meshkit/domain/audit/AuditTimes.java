@@ -5,9 +5,11 @@ import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.StateRow;
 
@@ -31,7 +33,7 @@ final class AuditTimes {
         checkTimestamp("until", request.getUntil(), check);
         check.that(
                 !request.hasSince() || !request.hasUntil() || compare(request.getSince(), request.getUntil()) <= 0,
-                AuditErrors::reversedTimes);
+                AuditTimes::reversedTimes);
     }
 
     private static void checkTimestamp(String field, Timestamp time, Check check) {
@@ -39,7 +41,12 @@ final class AuditTimes {
                 && time.getSeconds() <= SECONDS_MAX
                 && time.getNanos() >= 0
                 && time.getNanos() <= 999_999_999;
-        check.that(isValid, () -> AuditErrors.invalidTime(field));
+        check.that(
+                isValid,
+                () -> Errors.invalid(
+                        field,
+                        field + " must be a time between the years 1970 and 9999",
+                        "Specify a time such as 2027-01-31T12:00:00Z."));
     }
 
     /** Returns the revisions in the time range of the request, up to the view's newest revision. */
@@ -77,5 +84,10 @@ final class AuditTimes {
     private static int compare(Timestamp first, Timestamp second) {
         int bySeconds = Long.compare(first.getSeconds(), second.getSeconds());
         return bySeconds != 0 ? bySeconds : Integer.compare(first.getNanos(), second.getNanos());
+    }
+
+    private static ErrorDetail reversedTimes() {
+        return Errors.invalid(
+                "until", "the end of the time range is before its start", "Set until to a time at or after since.");
     }
 }

@@ -1,9 +1,11 @@
 package io.meshkit.domain.bootstrap;
 
 import com.google.protobuf.Duration;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,12 @@ record CertificateLifetime(
     @Nullable
     ErrorDetail checkAllowed() {
         if (requestedLifetime != null && Times.ms(requestedLifetime) > tokenMaxMs) {
-            return BootstrapErrors.lifetimeTooLong(Times.ms(requestedLifetime), tokenLimitPhrase, tokenMaxMs);
+            return Errors.ofField(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "lifetime",
+                    "the requested certificate lifetime is " + Quantities.formatMs(Times.ms(requestedLifetime))
+                            + ", but " + tokenLimitPhrase + " at most " + Quantities.formatMs(tokenMaxMs),
+                    "Specify a shorter lifetime, or omit it.");
         }
         ErrorDetail noPolicyError = limits.checkPolicyMatches();
         return noPolicyError == null && requestedLifetime != null && Times.ms(requestedLifetime) > maxMs()

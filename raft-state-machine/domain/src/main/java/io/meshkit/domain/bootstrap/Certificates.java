@@ -5,6 +5,7 @@ import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LogTime;
@@ -37,7 +38,7 @@ final class Certificates {
 
     /** Validates the serial number and key hash, which the node that received the request fills in. */
     static void checkGeneratedFields(String serial, ByteString publicKeySha256, Check check) {
-        check.that(isSerial(serial), () -> BootstrapErrors.invalidSerial("serial", serial))
+        check.that(isSerial(serial), () -> invalidSerial("serial", serial))
                 .that(
                         publicKeySha256.size() == SHA256_BYTES,
                         () -> Errors.invalidGeneratedHash("publicKeySha256", publicKeySha256));
@@ -46,7 +47,10 @@ final class Certificates {
     /** Returns an error if the serial number is taken or a certificate limit is reached, otherwise null. */
     static @Nullable ErrorDetail checkIssuable(CommandContext context, String serial, String spiffeId) {
         if (CERTIFICATE.exists(context.view(), CERTIFICATE.ref(serial))) {
-            return BootstrapErrors.certificateExists(serial);
+            return Errors.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "certificate " + serial + " already exists",
+                    "Retry the request to generate another serial number.");
         }
         // From the feature level (cluster-wide version) AUTHORITIES on, quorum members have their own limit.
         int maxValidPerIdentity =
@@ -54,7 +58,10 @@ final class Certificates {
                         ? DomainLimits.CERTIFICATES_PER_MEMBER_MAX
                         : DomainLimits.CERTIFICATES_PER_IDENTITY_MAX;
         if (validCertificates(context, spiffeId).size() >= maxValidPerIdentity) {
-            return BootstrapErrors.tooManyCertificatesForIdentity(spiffeId, maxValidPerIdentity);
+            return Errors.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    spiffeId + " has reached the limit of " + maxValidPerIdentity + " valid certificates",
+                    "Use an existing certificate, revoke some, or wait until some expire.");
         }
         long countMax = CERTIFICATE.countMax(context.limits());
         // Only issuing a certificate removes expired ones, so a full registry would otherwise stay full.
@@ -62,7 +69,13 @@ final class Certificates {
                 || (context.featureLevel() >= FeatureLevel.UNUSED_RECORDS
                         && ExpiredRecordSweeper.earliestExpiryMs(context.view(), RowKeys.CERTIFICATES_BY_EXPIRY)
                                 < removableBeforeMs(context));
-        return hasRoom ? null : BootstrapErrors.tooManyCertificates(countMax);
+        return hasRoom
+                ? null
+                : Errors.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the registry has reached its limit of " + countMax + " certificates",
+                        "Wait until some expire. Shorter lifetimes reduce the number of stored certificates. To allow"
+                                + " more, raise limits.peers-max on every node.");
     }
 
     /** Stores a certificate that has passed {@link #checkIssuable}, removes some expired ones, and returns the response. */
@@ -125,5 +138,13 @@ final class Certificates {
     /** Truncates the time to whole seconds, the precision of a certificate. */
     static Timestamp expiryTimestamp(long unixMs) {
         return Timestamp.newBuilder().setSeconds(Math.floorDiv(unixMs, 1000L)).build();
+    }
+
+    static ErrorDetail invalidSerial(String field, String serial) {
+        return Errors.invalid(
+                field,
+                "invalid serial number " + Check.quote(serial),
+                "Use 16 to 40 lower-case hexadecimal digits without colons or leading zeros,"
+                        + " as shown in the list of certificates.");
     }
 }

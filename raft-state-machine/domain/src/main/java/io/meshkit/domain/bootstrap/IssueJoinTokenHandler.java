@@ -2,6 +2,7 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
@@ -100,7 +101,12 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
                 .that(
                         expected.getPublicKeySha256().isEmpty()
                                 || expected.getPublicKeySha256().size() == SHA256_BYTES,
-                        () -> BootstrapErrors.invalidExpectedKeyHash(expected));
+                        () -> Errors.invalid(
+                                "expected.publicKeySha256",
+                                "the hash of the expected public key has "
+                                        + expected.getPublicKeySha256().size() + " bytes, but must have "
+                                        + SHA256_BYTES,
+                                "Specify the SHA-256 hash of the key's DER-encoded SubjectPublicKeyInfo."));
     }
 
     private static @Nullable ErrorDetail checkLimits(IssuingLimits limits, IssueJoinTokenRequest request) {
@@ -126,10 +132,18 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
     private static Decision<JoinToken> issue(
             CommandContext context, IssueJoinTokenRequest request, @Nullable JoinToken existingToken) {
         if (existingToken != null) {
-            return Decision.refuse(BootstrapErrors.tokenExists(existingToken));
+            return Decision.refuse(Errors.alreadyExists(
+                    "join token",
+                    existingToken.getId(),
+                    existingToken.getMeta().getModRevision(),
+                    "Retry the request to generate another token id."));
         }
         if (Revocations.isBatchRevoked(context, request.getBatchId())) {
-            return Decision.refuse(BootstrapErrors.batchRevoked(request.getBatchId()));
+            return Decision.refuse(Errors.ofField(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "batchId",
+                    "batch " + request.getBatchId() + " was revoked",
+                    "Use a new batch id."));
         }
         ErrorDetail error = TokenBatches.checkNotFull(
                 context,

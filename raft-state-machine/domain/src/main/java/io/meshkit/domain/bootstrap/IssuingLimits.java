@@ -2,7 +2,9 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.IssuingPolicyKind.ISSUING_POLICY;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.IssuingPolicy;
@@ -65,7 +67,13 @@ final class IssuingLimits {
     /** Returns an error if policies exist but none matches, otherwise null. */
     @Nullable
     ErrorDetail checkPolicyMatches() {
-        return unrestricted || !matchingPolicies.isEmpty() ? null : BootstrapErrors.noIssuingPolicy(description);
+        return unrestricted || !matchingPolicies.isEmpty()
+                ? null
+                : Errors.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "no issuing policy covers " + description,
+                        "Have an administrator add or extend an issuing policy to cover this identity, with: omnirelay"
+                                + " mesh bootstrap policies put NAME --spiffe-id ID --role ROLE");
     }
 
     /** Returns the longest certificate lifetime that the policies allow, at most {@code limitMs}. */
@@ -98,6 +106,11 @@ final class IssuingLimits {
 
     /** Returns the error for a request that exceeds what the policies allow. */
     ErrorDetail limitExceededError(String field, String requested, String allowed) {
-        return BootstrapErrors.policyLimitExceeded(field, requested, allowed, description);
+        return Errors.ofField(
+                ErrorCode.LIMIT_EXCEEDED,
+                field,
+                field + " is " + requested + ", but the issuing policies allow at most " + allowed + " for "
+                        + description,
+                "Specify a lower value, or omit it.");
     }
 }

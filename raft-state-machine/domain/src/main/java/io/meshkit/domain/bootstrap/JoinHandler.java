@@ -2,12 +2,14 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ExpectedAttestation;
@@ -55,30 +57,50 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
     @Override
     public Reply decide(CommandContext context, JoinRequest request) {
         if (!context.caller().credential().getMethod().equals(Caller.JOIN_METHOD)) {
-            return new Reply.Rejected(BootstrapErrors.joinTokenRequired(context.principal()));
+            return new Reply.Rejected(Errors.of(
+                    ErrorCode.FORBIDDEN,
+                    context.principal() + " did not authenticate with a join token",
+                    "Send the header 'authorization: Bearer JOIN_TOKEN'. To create a token, run: omnirelay mesh"
+                            + " bootstrap issue-token --role ROLE"));
         }
         String tokenId = context.caller().credential().getId();
         JoinToken token = JOIN_TOKEN.get(context.view(), JOIN_TOKEN.ref(tokenId));
         if (token == null) {
             // A token's record is deleted a day after it expires.
-            return new Reply.Rejected(BootstrapErrors.invalidToken(
-                    tokenId, "does not exist; tokens are deleted a day after they expire"));
+            return new Reply.Rejected(
+                    invalidToken(tokenId, "does not exist; tokens are deleted a day after they expire"));
         }
         String invalidReason = invalidReason(token, context.timeMs());
         if (invalidReason != null) {
-            return new Reply.Rejected(BootstrapErrors.invalidToken(tokenId, invalidReason));
+            return new Reply.Rejected(invalidToken(tokenId, invalidReason));
         }
         if (token.hasMember() && !SpiffeIds.isInMemberPath(request.getSpiffeId())) {
             // A member's token needs a member's SPIFFE id. For any other id, the receiving node would sign the
             // certificate with the workload CA.
-            return new Reply.Rejected(BootstrapErrors.tokenIsForMember(token));
+            return new Reply.Rejected(Errors.ofField(
+                    ErrorCode.FORBIDDEN,
+                    "spiffeId",
+                    "join token " + token.getId() + " is for the quorum member "
+                            + token.getMember().getNode() + ", not for a workload",
+                    "On that member's host, run: omnirelay quorum join NODE --server HOST:PORT --token-file FILE"));
         }
         Optional<String> spiffeId = SpiffeIds.resolve(token.getSpiffeId(), request.getSpiffeId());
         if (spiffeId.isEmpty()) {
-            return new Reply.Rejected(BootstrapErrors.spiffeIdNotCovered(token, request));
+            return new Reply.Rejected(Errors.ofField(
+                    ErrorCode.FORBIDDEN,
+                    "spiffeId",
+                    "join token " + token.getId() + " is for " + token.getSpiffeId() + ", not for "
+                            + Check.quote(request.getSpiffeId()),
+                    SpiffeIds.isPattern(token.getSpiffeId())
+                            ? "Specify a SPIFFE id with one path segment in place of the *."
+                            : "Omit the SPIFFE id, or specify the one that the token is for."));
         }
         if (context.authority().isBlocked(context.view(), spiffeId.get())) {
-            return new Reply.Rejected(BootstrapErrors.identityBlocked(spiffeId.get()));
+            return new Reply.Rejected(Errors.ofField(
+                    ErrorCode.FORBIDDEN,
+                    "spiffeId",
+                    "the access of " + spiffeId.get() + " was ended",
+                    "An administrator must grant it a new binding first."));
         }
         // Combines the requested lifetime with the limits of the token and of the issuing policies.
         CertificateLifetime lifetime = new CertificateLifetime(
@@ -119,11 +141,21 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
     private static @Nullable ErrorDetail checkAttestation(ExpectedAttestation expected, JoinRequest request) {
         if (!expected.getPublicKeySha256().isEmpty()
                 && !expected.getPublicKeySha256().equals(request.getPublicKeySha256())) {
-            return BootstrapErrors.keyMismatch();
+            return Errors.ofField(
+                    ErrorCode.FORBIDDEN,
+                    "certificateRequest",
+                    "the join token is bound to another key",
+                    "Use the private key that the token was issued for, or request a new token.");
         }
         for (Map.Entry<String, String> fact : expected.getFactsMap().entrySet()) {
             if (!fact.getValue().equals(request.getAttestedMap().get(fact.getKey()))) {
-                return BootstrapErrors.attestationMismatch(fact.getKey());
+                return Errors.ofField(
+                        ErrorCode.FORBIDDEN,
+                        "attestation.facts",
+                        "the attested value of " + fact.getKey()
+                                + " is missing or differs from the one that the join token requires",
+                        "Attest the required value (in the CLI, with --fact " + fact.getKey()
+                                + "=VALUE), join from the host that the token was issued for, or request a new token.");
             }
         }
         return null;
@@ -134,9 +166,7 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
      * from taking another's id, and two hosts from joining as the same member.
      */
     private static @Nullable ErrorDetail checkIdUnused(CommandContext context, JoinToken token, String spiffeId) {
-        return Certificates.validCertificates(context, spiffeId).isEmpty()
-                ? null
-                : BootstrapErrors.identityInUse(spiffeId, token);
+        return Certificates.validCertificates(context, spiffeId).isEmpty() ? null : identityInUse(spiffeId, token);
     }
 
     private static Reply join(
@@ -170,5 +200,23 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
                 token.hasMember()
                         ? certificate.toBuilder().setMember(token.getMember()).build()
                         : certificate);
+    }
+
+    private static ErrorDetail invalidToken(String tokenId, String reason) {
+        return Errors.of(
+                ErrorCode.UNAUTHENTICATED, "join token " + tokenId + " " + reason, "Request a new join token.");
+    }
+
+    private static ErrorDetail identityInUse(String spiffeId, JoinToken token) {
+        return Errors.ofField(
+                ErrorCode.ALREADY_EXISTS,
+                "spiffeId",
+                spiffeId + " already has a valid certificate",
+                token.hasMember()
+                        ? "If no other host runs that member, revoke the certificate first: omnirelay mesh bootstrap"
+                                + " revoke-certificate --spiffe-id node/"
+                                + token.getMember().getNode()
+                        : "Choose another SPIFFE id. To reuse this one, revoke its certificates, or request a join"
+                                + " token for exactly this id.");
     }
 }

@@ -2,9 +2,12 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.members.MemberKind.MEMBER;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.IssueJoinTokenRequest;
@@ -43,7 +46,12 @@ final class MemberIdentities {
     /** Checks a request for a member's join token. */
     static void check(IssueJoinTokenRequest request, Check check) {
         check(request.getMember(), request.getSpiffeId(), request.getRole(), check);
-        check.that(request.getUsesMax() <= 1, () -> BootstrapErrors.reusableMemberToken(request));
+        check.that(
+                request.getUsesMax() <= 1,
+                () -> Errors.invalid(
+                        "usesMax",
+                        "a join token for a member can be used once, not " + request.getUsesMax() + " times",
+                        "Omit usesMax, and issue one token for each member."));
     }
 
     /** Validates the description of a founding member's initial certificate in a renewal request. */
@@ -52,15 +60,21 @@ final class MemberIdentities {
         long lifetimeMs = Times.unixMs(certificate.getExpiresAt()) - Times.unixMs(certificate.getIssuedAt());
         check.that(
                         Certificates.isSerial(certificate.getSerial()),
-                        () -> BootstrapErrors.invalidSerial("firstCertificate.serial", certificate.getSerial()))
+                        () -> Certificates.invalidSerial("firstCertificate.serial", certificate.getSerial()))
                 .that(
                         certificate.getTokenId().isEmpty()
                                 && certificate.getBatchId().isEmpty(),
-                        BootstrapErrors::initialCertificateWithToken)
+                        MemberIdentities::initialCertificateWithToken)
                 .that(
                         lifetimeMs >= DomainLimits.CERTIFICATE_LIFETIME_MS_MIN
                                 && lifetimeMs <= DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX,
-                        () -> BootstrapErrors.invalidInitialLifetime(lifetimeMs));
+                        () -> Errors.invalid(
+                                "firstCertificate.expiresAt",
+                                "the lifetime of an initial member's certificate is " + Quantities.formatMs(lifetimeMs)
+                                        + ", which is out of range",
+                                "Use a certificate that is valid for "
+                                        + Quantities.formatMs(DomainLimits.CERTIFICATE_LIFETIME_MS_MIN) + " to "
+                                        + Quantities.formatMs(DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX) + "."));
     }
 
     /**
@@ -72,27 +86,43 @@ final class MemberIdentities {
         for (int i = 0; i < hosts.size() && check.isClean(); i++) {
             String host = hosts.get(i);
             String field = "addedHosts[" + i + "]";
-            check.that(
-                    isHost(host.startsWith("*.") ? host.substring(2) : host),
-                    () -> BootstrapErrors.invalidHost(field, host));
+            check.that(isHost(host.startsWith("*.") ? host.substring(2) : host), () -> invalidHost(field, host));
         }
     }
 
     private static void check(MemberIdentity member, String spiffeId, String role, Check check) {
-        check.that(NODE_ID.matcher(member.getNode()).matches(), () -> BootstrapErrors.invalidNodeId(member))
+        check.that(
+                        NODE_ID.matcher(member.getNode()).matches(),
+                        () -> Errors.invalid(
+                                "member.node",
+                                "invalid node id " + Check.quote(member.getNode()),
+                                "Use 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or"
+                                        + " digit."))
                 .that(
                         SpiffeIds.isId(spiffeId) && member.getNode().equals(SpiffeIds.memberNodeId(spiffeId)),
-                        () -> BootstrapErrors.memberSpiffeIdMismatch(spiffeId, member))
-                .that(role.isEmpty() || role.equals(ROLE), () -> BootstrapErrors.memberWithRole(role))
-                .that(member.getHostsCount() > 0, BootstrapErrors::memberWithoutHosts)
+                        () -> Errors.invalid(
+                                "spiffeId",
+                                "the SPIFFE id " + Check.quote(spiffeId) + " does not match the member "
+                                        + member.getNode(),
+                                "Omit the SPIFFE id. Its path is always node/" + member.getNode()))
+                .that(
+                        role.isEmpty() || role.equals(ROLE),
+                        () -> Errors.invalid(
+                                "role",
+                                "a quorum member cannot have the role " + Check.quote(role),
+                                "Omit the role. Members always have the role " + ROLE + "."))
+                .that(member.getHostsCount() > 0, MemberIdentities::memberWithoutHosts)
                 .atMost(DomainLimits.MEMBER_HOSTS_MAX, member.getHostsCount(), "member.hosts", "entries")
                 .that(
                         new TreeSet<>(member.getHostsList()).size() == member.getHostsCount(),
-                        () -> BootstrapErrors.duplicateHost(member));
+                        () -> Errors.invalid(
+                                "member.hosts",
+                                "a host appears more than once in " + String.join(", ", member.getHostsList()),
+                                "Specify each host only once."));
         for (int i = 0; i < member.getHostsCount() && check.isClean(); i++) {
             String host = member.getHosts(i);
             String field = "member.hosts[" + i + "]";
-            check.that(isHost(host), () -> BootstrapErrors.invalidHost(field, host));
+            check.that(isHost(host), () -> invalidHost(field, host));
         }
     }
 
@@ -132,8 +162,13 @@ final class MemberIdentities {
         String nodeId = member.getNode();
         return switch (memberState(context, nodeId)) {
             case STATE_UNSPECIFIED, JOINING -> null;
-            case MEMBER -> BootstrapErrors.alreadyMember(nodeId);
-            case LEAVING, REMOVED -> BootstrapErrors.memberRemoved(nodeId);
+            case MEMBER ->
+                Errors.ofField(
+                        ErrorCode.ALREADY_EXISTS,
+                        "member.node",
+                        nodeId + " is already a member of the quorum",
+                        "Give the new node an id that has never been used in this quorum.");
+            case LEAVING, REMOVED -> memberRemoved(nodeId);
             // The member record has a state that only a newer server version knows.
             case UNRECOGNIZED -> throw new IllegalStateException("the member's state is unknown to this version");
         };
@@ -142,13 +177,40 @@ final class MemberIdentities {
     /** Returns an error if the member is leaving or was removed, otherwise null. */
     static @Nullable ErrorDetail checkNotRemoved(CommandContext context, MemberIdentity member) {
         State state = memberState(context, member.getNode());
-        return state == State.LEAVING || state == State.REMOVED
-                ? BootstrapErrors.memberRemoved(member.getNode())
-                : null;
+        return state == State.LEAVING || state == State.REMOVED ? memberRemoved(member.getNode()) : null;
     }
 
     private static State memberState(CommandContext context, String nodeId) {
         QuorumMemberRecord record = MEMBER.get(context.view(), MEMBER.ref(nodeId));
         return record == null ? State.STATE_UNSPECIFIED : record.getState();
+    }
+
+    private static ErrorDetail initialCertificateWithToken() {
+        return Errors.invalid(
+                "firstCertificate.tokenId",
+                "the certificate of an initial member cannot have a join token id or a batch id",
+                "Omit tokenId and batchId.");
+    }
+
+    private static ErrorDetail invalidHost(String field, String host) {
+        return Errors.invalid(
+                field,
+                "invalid host " + Check.quote(host),
+                "Specify a DNS name or an IP address, without brackets or a port.");
+    }
+
+    private static ErrorDetail memberWithoutHosts() {
+        return Errors.invalid(
+                "member.hosts",
+                "the member has no hosts",
+                "Specify the DNS names and IP addresses that its certificate must be valid for.");
+    }
+
+    private static ErrorDetail memberRemoved(String nodeId) {
+        return Errors.ofField(
+                ErrorCode.ALREADY_EXISTS,
+                "member.node",
+                nodeId + " was a member of the quorum and was removed",
+                "Node ids cannot be reused. Give the node a new id.");
     }
 }

@@ -3,11 +3,13 @@ package io.meshkit.domain.bootstrap;
 import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.ErrorDetail;
@@ -15,6 +17,7 @@ import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RenewCertificateRequest;
 import io.meshkit.v1.WorkloadCertificate;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +55,11 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
     public Reply decide(CommandContext context, RenewCertificateRequest request) {
         WorkloadCertificate currentCertificate = presentedCertificate(context, request);
         if (currentCertificate == null || !currentCertificate.getSpiffeId().equals(context.principal())) {
-            return new Reply.Rejected(BootstrapErrors.certificateRequired(context.principal()));
+            return new Reply.Rejected(Errors.of(
+                    ErrorCode.FORBIDDEN,
+                    context.principal() + " did not authenticate with a certificate that the registry has issued",
+                    "Present the certificate to renew as the TLS client certificate, without a bearer token, or"
+                            + " get a new one with a join token."));
         }
         CertificateLifetime lifetime = new CertificateLifetime(
                 request.hasLifetime() ? request.getLifetime() : null,
@@ -105,10 +112,17 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
     private static @Nullable ErrorDetail checkRenewable(
             CommandContext context, WorkloadCertificate currentCertificate) {
         if (REVOCATION.findRevocation(context.view(), currentCertificate) != null) {
-            return BootstrapErrors.certificateRevoked(currentCertificate);
+            return Errors.of(
+                    ErrorCode.UNAUTHENTICATED,
+                    "certificate " + currentCertificate.getSerial() + " was revoked",
+                    "Get a new certificate with a join token.");
         }
         if (Times.unixMs(currentCertificate.getExpiresAt()) <= context.timeMs()) {
-            return BootstrapErrors.certificateExpired(currentCertificate);
+            return Errors.of(
+                    ErrorCode.UNAUTHENTICATED,
+                    "certificate " + currentCertificate.getSerial() + " has expired; it was valid until "
+                            + Instant.ofEpochMilli(Times.unixMs(currentCertificate.getExpiresAt())),
+                    "Get a new certificate with a join token, and renew it before it expires.");
         }
         ErrorDetail removedError = currentCertificate.hasMember()
                 ? MemberIdentities.checkNotRemoved(context, currentCertificate.getMember())
@@ -118,7 +132,12 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
         }
         // A batch is a group of join tokens. Revoking it blocks the renewal of all certificates issued for them.
         return Revocations.isBatchRevoked(context, currentCertificate.getBatchId())
-                ? BootstrapErrors.renewalOfRevokedBatch(currentCertificate)
+                ? Errors.of(
+                        ErrorCode.FORBIDDEN,
+                        "certificate " + currentCertificate.getSerial()
+                                + " cannot be renewed, because its join token batch " + currentCertificate.getBatchId()
+                                + " was revoked",
+                        "Request a join token from another batch.")
                 : null;
     }
 

@@ -6,6 +6,7 @@ import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
@@ -14,6 +15,7 @@ import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.Revocation;
@@ -75,13 +77,20 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
             case SERIAL ->
                 check.that(
                         Certificates.isSerial(request.getSerial()),
-                        () -> BootstrapErrors.invalidSerial("serial", request.getSerial()));
+                        () -> Certificates.invalidSerial("serial", request.getSerial()));
             case SPIFFE_ID ->
                 check.that(
                         SpiffeIds.isId(request.getSpiffeId()),
-                        () -> BootstrapErrors.invalidSpiffeId(request.getSpiffeId()));
+                        () -> Errors.invalid(
+                                "spiffeId",
+                                "invalid SPIFFE id " + Check.quote(request.getSpiffeId()),
+                                "Specify a complete id, such as spiffe://trust-domain/workload/gateway/gw-1"));
             case BATCH_ID -> check.id("batchId", request.getBatchId());
-            case WHICH_NOT_SET -> check.fail(BootstrapErrors.nothingToRevoke());
+            case WHICH_NOT_SET ->
+                check.fail(Errors.invalid(
+                        "serial",
+                        "the request does not specify which certificates to revoke",
+                        "Specify a serial number, a SPIFFE id or a batch."));
         }
     }
 
@@ -103,7 +112,11 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
         }
         WorkloadCertificate certificate = CERTIFICATE.get(context.view(), CERTIFICATE.ref(serial));
         return certificate == null
-                ? Decision.refuse(BootstrapErrors.certificateNotFound(serial))
+                ? Decision.refuse(Errors.of(
+                        ErrorCode.NOT_FOUND,
+                        "certificate " + serial + " does not exist",
+                        "Check the serial number. If another CA issued the certificate, revoke its role"
+                                + " bindings instead."))
                 : Decision.put(Revocations.newRevocation(context, REVOCATION.refForSerial(serial))
                         .setSerial(serial)
                         .setExpiresAt(certificate.getExpiresAt())
@@ -130,7 +143,11 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
         }
         return existingRevocation != null
                 ? Decision.put(existingRevocation)
-                : Decision.refuse(BootstrapErrors.noValidCertificate(spiffeId));
+                : Decision.refuse(Errors.of(
+                        ErrorCode.NOT_FOUND,
+                        spiffeId + " has no valid certificate that the registry has issued",
+                        "Check the SPIFFE id. If another CA issued the certificate, revoke its role bindings"
+                                + " instead."));
     }
 
     private static Decision<Revocation> revokeBatch(
@@ -144,7 +161,10 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
                 || IndexScans.count(context.view(), JoinTokenKind.byBatchPrefix(batchId)) > 0;
         return batchExists
                 ? Decision.put(Revocations.newBatchRevocation(context, batchId).build())
-                : Decision.refuse(BootstrapErrors.batchNotFound(batchId));
+                : Decision.refuse(Errors.of(
+                        ErrorCode.NOT_FOUND,
+                        "batch " + batchId + " has neither join tokens nor certificates",
+                        "Check the batch id in the list of join tokens or certificates."));
     }
 
     private static long revokeTokens(CommandContext context, String batchId) {

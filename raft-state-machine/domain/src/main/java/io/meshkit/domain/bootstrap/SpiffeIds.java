@@ -2,6 +2,7 @@ package io.meshkit.domain.bootstrap;
 
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +28,12 @@ public final class SpiffeIds {
     /** Checks the id or pattern of a workload's join token. */
     static void checkTokenPattern(String field, String pattern, Check check) {
         checkSyntax(field, pattern, check);
-        check.that(!isInMemberPath(pattern), () -> BootstrapErrors.reservedSpiffeId(field, pattern));
+        check.that(
+                !isInMemberPath(pattern),
+                () -> Errors.invalid(
+                        field,
+                        Check.quote(pattern) + " is reserved for members of the quorum",
+                        "Use a path that does not begin with node/, such as workload/gateway/*"));
     }
 
     private static void checkSyntax(String field, String pattern, Check check) {
@@ -35,7 +41,12 @@ public final class SpiffeIds {
                 isPattern(pattern) ? pattern.substring(0, pattern.length() - ANY_SEGMENT.length()) : pattern;
         check.that(
                 isId(fixedPrefix) && pattern.length() <= DomainLimits.SPIFFE_ID_MAX,
-                () -> BootstrapErrors.invalidSpiffePattern(field, pattern));
+                () -> Errors.invalid(
+                        field,
+                        "invalid SPIFFE id " + Check.quote(pattern),
+                        "Use spiffe://TRUST-DOMAIN/PATH with at most " + DomainLimits.SPIFFE_ID_MAX
+                                + " characters. Path segments may contain letters, digits, dots, underscores and"
+                                + " hyphens. A final /* matches any one segment."));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ErrorDetail;
 import java.util.List;
 
 /**
@@ -28,7 +29,7 @@ final class ClusterChecks {
     }
 
     static void checkOwners(Cluster cluster, Check check) {
-        check.that(cluster.getOwnersCount() > 0, ClusterErrors::noOwners);
+        check.that(cluster.getOwnersCount() > 0, ClusterChecks::noOwners);
     }
 
     /** Validates the fields that are set, without requiring any but the id. */
@@ -64,7 +65,7 @@ final class ClusterChecks {
             }
             check.that(
                     policy.getTargetsCount() > 0 || !ClusterKind.failsOverAutomatically(cluster),
-                    ClusterErrors::noFailoverTarget);
+                    ClusterChecks::noFailoverTarget);
             checkNoSelfReference("cluster.failoverPolicy.targets", policy.getTargetsList(), cluster, check);
         }
     }
@@ -74,6 +75,22 @@ final class ClusterChecks {
     }
 
     private static void checkNoSelfReference(String field, List<String> ids, Cluster cluster, Check check) {
-        check.that(!ids.contains(cluster.getId()), () -> ClusterErrors.selfReference(field, cluster));
+        check.that(
+                !ids.contains(cluster.getId()),
+                () -> Errors.invalid(
+                        field,
+                        "cluster " + cluster.getId() + " cannot appear in its own " + field,
+                        "List only other clusters."));
+    }
+
+    private static ErrorDetail noOwners() {
+        return Errors.invalid("cluster.owners", "the cluster has no owners", "Specify at least one owner.");
+    }
+
+    private static ErrorDetail noFailoverTarget() {
+        return Errors.invalid(
+                "cluster.failoverPolicy.targets",
+                "automatic failover has no target",
+                "Specify at least one cluster that can take over.");
     }
 }

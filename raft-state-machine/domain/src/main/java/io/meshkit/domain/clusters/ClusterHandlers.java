@@ -3,6 +3,7 @@ package io.meshkit.domain.clusters;
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.clusters.ClusterTransitions.Rpc;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
@@ -11,6 +12,7 @@ import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.FieldMasks;
@@ -97,7 +99,12 @@ public final class ClusterHandlers {
         ClusterState state = request.getCluster().getState();
         ClusterChecks.checkComplete(request.getCluster(), check);
         check.requireTicket(request.getOptions())
-                .that(ClusterTransitions.allowsCreation(state), () -> ClusterErrors.invalidInitialState(state));
+                .that(
+                        ClusterTransitions.allowsCreation(state),
+                        () -> Errors.invalid(
+                                "cluster.state",
+                                "a cluster cannot be created in the state " + ClusterTransitions.displayName(state),
+                                "Create it as ACTIVE or PASSIVE."));
     }
 
     private static Decision<Cluster> create(
@@ -114,7 +121,8 @@ public final class ClusterHandlers {
             }
             return CLUSTER.sameContent(current, recreatedCluster.build())
                     ? Decision.put(recreatedCluster.build())
-                    : Decision.refuse(ClusterErrors.alreadyExists(current));
+                    : Decision.refuse(Errors.alreadyExists(
+                            "cluster", current.getId(), current.getMeta().getModRevision(), "Update it instead."));
         }
         ErrorDetail error = checkDependenciesExist(context, requestedCluster);
         if (error == null) {
@@ -253,15 +261,22 @@ public final class ClusterHandlers {
     private static Decision<Cluster> delete(CommandContext context, DeleteClusterRequest request, Cluster current) {
         String id = current.getId();
         if (current.getState() == ClusterState.CLUSTER_STATE_ACTIVE) {
-            return Decision.refuse(ClusterErrors.stillActive(id));
+            return Decision.refuse(Errors.precondition(
+                    "cluster " + id + " is ACTIVE and cannot be deleted",
+                    "Demote or drain it first, which requires another ACTIVE cluster."));
         }
         int peerCount = IndexScans.count(context.view(), RowKeys.referencesPrefix(RowKeys.PEERS_BY_CLUSTER, id));
         if (peerCount > 0) {
-            return Decision.refuse(ClusterErrors.hasPeers(id, peerCount));
+            return Decision.refuse(Errors.precondition(
+                    "cluster " + id + " cannot be deleted, because it has " + IndexScans.formatCount(peerCount, "peer"),
+                    "Deregister its peers or move them to another cluster first."));
         }
         int dependentCount = IndexScans.count(context.view(), ClusterKind.byDependencyPrefix(id));
         if (dependentCount > 0) {
-            return Decision.refuse(ClusterErrors.hasDependents(dependentCount, id));
+            return Decision.refuse(Errors.precondition(
+                    "cluster " + id + " cannot be deleted, because it is a dependency of "
+                            + IndexScans.formatCount(dependentCount, "cluster"),
+                    "Remove it from the dependencies of other clusters first."));
         }
         return Decision.remove();
     }
@@ -301,9 +316,19 @@ public final class ClusterHandlers {
     private static @Nullable ErrorDetail checkParticipant(
             CommandContext context, Topology topology, Message operation, Cluster cluster) {
         if (context.authority().checkAccess(operation, CLUSTER.refOf(cluster), cluster, context.timeMs()) != null) {
-            return ClusterErrors.automaticFailoverForbidden(operation, cluster, context.principal());
+            return Errors.ofField(
+                    ErrorCode.FORBIDDEN,
+                    "cluster.failoverPolicy",
+                    "automatic failover requires the right to call " + Requests.rpcName(operation) + " on cluster "
+                            + cluster.getId() + ", which " + context.principal() + " lacks",
+                    "Have an administrator either grant the permission or set the failover policy for you.");
         }
-        return topology.region(cluster.getId()).isEmpty() ? null : ClusterErrors.automaticRegionFailover(cluster);
+        return topology.region(cluster.getId()).isEmpty()
+                ? null
+                : Errors.precondition(
+                        "cannot enable automatic failover: " + describeRegionRule(cluster.getId()),
+                        "Set the failover mode to manual. To fail over to another region, run: omnirelay mesh clusters"
+                                + " promote REGION --reason TEXT --ticket TICKET");
     }
 
     /** Explains why the cluster of a region takes no part in automatic failover. */
@@ -314,7 +339,11 @@ public final class ClusterHandlers {
     private static @Nullable ErrorDetail checkDependenciesExist(CommandContext context, Cluster cluster) {
         for (String dependency : cluster.getDependenciesList()) {
             if (!CLUSTER.exists(context.view(), CLUSTER.ref(dependency))) {
-                return ClusterErrors.dependencyNotFound(dependency);
+                return Errors.missingReference(
+                        "cluster.dependencies",
+                        "cluster",
+                        dependency,
+                        "Create that cluster first, or remove it from the dependencies.");
             }
         }
         return null;

@@ -6,6 +6,7 @@ import static io.meshkit.v1.ClusterState.CLUSTER_STATE_MAINTENANCE;
 import static io.meshkit.v1.ClusterState.CLUSTER_STATE_PASSIVE;
 
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
@@ -83,10 +84,17 @@ public final class ClusterTransitions {
             return null;
         }
         if (!ALLOWED_TRANSITIONS.contains(new Transition(from, to, rpc))) {
-            return ClusterErrors.illegalTransition(cluster, to, rpc, describeTransitionsFrom(from));
+            return Errors.precondition(
+                    "cluster " + cluster.getId() + " cannot go from "
+                            + displayName(cluster.getState())
+                            + " to " + displayName(to) + " with the "
+                            + rpc.name().toLowerCase(Locale.ROOT) + " operation",
+                    "Use one of these transitions: " + describeTransitionsFrom(from) + ".");
         }
         if (from == CLUSTER_STATE_ACTIVE && isLastActive(view)) {
-            return ClusterErrors.lastActive(cluster);
+            return Errors.precondition(
+                    "cluster " + cluster.getId() + " is the last ACTIVE one, and one cluster must stay ACTIVE",
+                    "Promote another cluster first.");
         }
         return null;
     }

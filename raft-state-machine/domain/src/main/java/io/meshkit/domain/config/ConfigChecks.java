@@ -2,10 +2,14 @@ package io.meshkit.domain.config;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
+import io.meshkit.v1.ErrorDetail;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +36,14 @@ final class ConfigChecks {
             checkSize(field, jsonBytes(document), "bytes or more as compact JSON", check);
         }
         if (document.getSerializedSize() > DomainLimits.CONFIG_ENCODED_BYTES_MAX) {
-            check.fail(ConfigErrors.tooManyValues(field, document));
+            check.fail(Errors.ofField(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    field,
+                    "the structured document takes " + Quantities.formatBytes(document.getSerializedSize())
+                            + " when encoded, but at most "
+                            + Quantities.formatBytes(DomainLimits.CONFIG_ENCODED_BYTES_MAX)
+                            + " are allowed",
+                    "Store it as a text document, or split it into several documents."));
         }
     }
 
@@ -42,13 +53,18 @@ final class ConfigChecks {
     }
 
     static void checkText(ConfigText text, Check check) {
-        check.that(text.getFormat() != ConfigFormat.UNRECOGNIZED, ConfigErrors::unknownFormat);
+        check.that(text.getFormat() != ConfigFormat.UNRECOGNIZED, ConfigChecks::unknownFormat);
         checkSize("text.content", text.getContentBytes().size(), "bytes", check);
     }
 
     private static void checkSize(String field, long bytes, String unit, Check check) {
         if (bytes > DomainLimits.CONFIG_BYTES_MAX) {
-            check.fail(ConfigErrors.tooLarge(field, bytes, unit));
+            check.fail(Errors.ofField(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    field,
+                    "the document has " + bytes + " " + unit + ", but at most " + DomainLimits.CONFIG_BYTES_MAX + " ("
+                            + (DomainLimits.CONFIG_BYTES_MAX >> 10) + " KiB) are allowed",
+                    "Split it into several documents."));
         }
     }
 
@@ -105,10 +121,17 @@ final class ConfigChecks {
             }
             case NUMBER_VALUE -> {
                 if (!Double.isFinite(value.getNumberValue())) {
-                    check.fail(ConfigErrors.nonFiniteNumber(field, value));
+                    check.fail(Errors.invalid(
+                            field,
+                            field + " contains the number " + value.getNumberValue() + ", which JSON cannot represent",
+                            "Use a finite number or a string."));
                 }
             }
-            case KIND_NOT_SET -> check.fail(ConfigErrors.valueNotSet(field));
+            case KIND_NOT_SET ->
+                check.fail(Errors.invalid(
+                        field,
+                        field + " contains an entry that has no value",
+                        "Set a value, or use an explicit null."));
             case NULL_VALUE, STRING_VALUE, BOOL_VALUE -> {}
         }
     }
@@ -117,7 +140,16 @@ final class ConfigChecks {
         if (depth <= DomainLimits.CONFIG_DEPTH_MAX) {
             return false;
         }
-        check.fail(ConfigErrors.tooDeep(field));
+        check.fail(Errors.ofField(
+                ErrorCode.LIMIT_EXCEEDED,
+                field,
+                field + " is more than " + DomainLimits.CONFIG_DEPTH_MAX + " levels deep",
+                "Reduce the nesting of objects and arrays."));
         return true;
+    }
+
+    private static ErrorDetail unknownFormat() {
+        return Errors.invalid(
+                "text.format", "the format of the text document is unknown", "Use TEXT, YAML, JSON or PROPERTIES.");
     }
 }

@@ -2,6 +2,7 @@ package io.meshkit.domain.config;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
@@ -9,10 +10,12 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Labels;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.DeleteConfigRequest;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
 import java.util.List;
@@ -56,17 +59,21 @@ public final class ConfigHandlers {
         check.optionalId("name", request.getName())
                 .that(
                         request.hasPatch() || request.getSetLabelsCount() + request.getRemoveLabelsCount() > 0,
-                        ConfigErrors::patchMissing);
+                        ConfigHandlers::patchMissing);
         Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
         ConfigChecks.checkDocument("patch", request.getPatch(), check);
     }
 
     private static void checkPut(PutConfigRequest request, Check check) {
         check.id("name", request.getName())
-                .that(request.hasDocument() != request.hasText(), ConfigErrors::documentOrTextRequired)
+                .that(request.hasDocument() != request.hasText(), ConfigHandlers::documentOrTextRequired)
                 .that(
                         !request.hasText() || !CONFIG.isSystemRecord(request.getName()),
-                        () -> ConfigErrors.systemDocumentAsText(request.getName()));
+                        () -> Errors.invalid(
+                                "text",
+                                "config " + request.getName()
+                                        + " cannot be a text document, because it configures the registry itself",
+                                "Store it as a structured document, with --format structured."));
         Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
         ConfigChecks.checkDocument("document", request.getDocument(), check);
         ConfigChecks.checkText(request.getText(), check);
@@ -100,7 +107,10 @@ public final class ConfigHandlers {
             }
             ConfigChecks.checkDocument("document", config.getDocument(), check);
         } else if (request.getPatch().getFieldsCount() > 0) {
-            return Decision.refuse(ConfigErrors.patchOfText(config.getName()));
+            return Decision.refuse(Errors.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "config " + config.getName() + " is a text document, which cannot be patched",
+                    "Replace it with PutConfig, 'omnirelay mesh config put' or 'omnirelay mesh config edit'."));
         }
         return putWithLabels(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), check);
     }
@@ -121,5 +131,16 @@ public final class ConfigHandlers {
 
     private static String nameOf(PatchConfigRequest request) {
         return request.getName().isEmpty() ? ConfigKind.DEFAULT_NAME : request.getName();
+    }
+
+    private static ErrorDetail patchMissing() {
+        return Errors.invalid("patch", "the patch is missing", "Send a JSON object.");
+    }
+
+    private static ErrorDetail documentOrTextRequired() {
+        return Errors.invalid(
+                "document",
+                "exactly one of document and text is required",
+                "Set either document to a JSON object, or text to a format and its content.");
     }
 }

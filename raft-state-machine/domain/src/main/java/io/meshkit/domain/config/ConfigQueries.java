@@ -2,6 +2,7 @@ package io.meshkit.domain.config;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.query.EncodedRows;
 import io.meshkit.domain.query.Filters;
@@ -68,7 +69,11 @@ public final class ConfigQueries {
         }
         ConfigDocument config = ConfigHistory.getAtRevision(view, request.getName(), revision);
         if (config == null) {
-            return new QueryResult.Refused(ConfigErrors.versionNotFound(request.getName(), revision));
+            return new QueryResult.Refused(Errors.of(
+                    ErrorCode.NOT_FOUND,
+                    "config " + request.getName() + " has no version at revision " + revision
+                            + ", or that version is no longer kept",
+                    "To list the revisions, run: omnirelay mesh config history " + request.getName()));
         }
         return new QueryResult.Answered(
                 GetConfigVersionResponse.newBuilder()

@@ -2,6 +2,7 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.budget.EntryBudget;
 import io.meshkit.domain.kernel.CommandEvaluator.Evaluation;
@@ -12,6 +13,7 @@ import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DocumentRules;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.AuditEntry;
@@ -153,7 +155,11 @@ public final class EntryApplier {
             return evaluator.dryRun(request, budget);
         }
         if (!Check.isRequestId(options.getRequestId())) {
-            return evaluator.rejected(request.validationError().orElseGet(() -> CommandErrors.requestIdMissing()));
+            return evaluator.rejected(request.validationError()
+                    .orElseGet(() -> Errors.invalid(
+                            "options.requestId",
+                            "the request id is missing",
+                            "Set options.requestId to a unique value.")));
         }
         byte[] key = RowKeys.dedupe(request.caller().principal(), options.getRequestId());
         if (request.operation() instanceof ReplicateRequest) {
@@ -226,7 +232,11 @@ public final class EntryApplier {
         }
         MutationOptions options = Requests.options(request.operation());
         if (!earlierAttempt.getPayloadHash().equals(payloadHash)) {
-            return evaluator.rejected(CommandErrors.requestIdReused(options.getRequestId()));
+            return evaluator.rejected(Errors.ofField(
+                    ErrorCode.INVALID_REQUEST,
+                    "options.requestId",
+                    "request id " + options.getRequestId() + " was used for another mutation",
+                    "Use a new request id for each mutation, and reuse it only for retries."));
         }
         CommandOutcome outcome = Dedupe.replay(overlay, environment.kinds(), earlierAttempt, request.handler(), budget);
         if (!Authorization.mayNeedRedaction(request, outcome, counters().featureLevel)) {

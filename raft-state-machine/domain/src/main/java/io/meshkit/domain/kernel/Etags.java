@@ -1,5 +1,8 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
@@ -30,16 +33,30 @@ public final class Etags {
     public static @Nullable ErrorDetail mismatchError(RecordRef<?> ref, RecordMeta meta, MutationOptions options) {
         String ifMatch = options.getIfMatch();
         if (!ifMatch.isEmpty() && !ifMatch.equals("*") && !ifMatch.equals(etagOf(meta))) {
-            return CommandErrors.revisionMismatch(ref, meta, "etag is " + etagOf(meta) + ", not " + ifMatch);
+            return revisionMismatch(ref, meta, "etag is " + etagOf(meta) + ", not " + ifMatch);
         }
         String ifNoneMatch = options.getIfNoneMatch();
         if (ifNoneMatch.equals("*") || ifNoneMatch.equals(etagOf(meta))) {
-            return CommandErrors.excludedByIfNoneMatch(ref, meta, ifNoneMatch);
+            return Errors.alreadyExists(
+                    ref.kind().name(),
+                    ref.name(),
+                    meta.getModRevision(),
+                    "The request has the condition if_none_match " + ifNoneMatch
+                            + ". Omit it to change the existing record.");
         }
         long version = options.getExpectedVersion();
         if (version > 0 && version != meta.getVersion()) {
-            return CommandErrors.revisionMismatch(ref, meta, "version is " + meta.getVersion() + ", not " + version);
+            return revisionMismatch(ref, meta, "version is " + meta.getVersion() + ", not " + version);
         }
         return null;
+    }
+
+    private static ErrorDetail revisionMismatch(RecordRef<?> ref, RecordMeta meta, String difference) {
+        return RegistryException.detail(
+                        ErrorCode.REVISION_MISMATCH,
+                        ref.kind().name() + " " + ref.name() + " has changed: its " + difference,
+                        "Read the record again, and retry if the change is still needed.")
+                .setCurrentRevision(meta.getModRevision())
+                .build();
     }
 }

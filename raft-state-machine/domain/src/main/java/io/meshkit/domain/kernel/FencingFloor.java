@@ -1,5 +1,6 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RegistryCounters;
@@ -98,7 +99,7 @@ public final class FencingFloor {
 
     /** Returns an error if the floor exceeds {@link #MAX}, otherwise null. */
     public static @Nullable ErrorDetail checkNotTooHigh(long floor) {
-        return floor <= MAX ? null : CommandErrors.revisionTooHigh(floor);
+        return floor <= MAX ? null : revisionTooHigh(floor);
     }
 
     private static long highestCounter(RegistryCounters counters) {
@@ -110,5 +111,13 @@ public final class FencingFloor {
                         counters.getModRevision(),
                         counters.getFailoverEpoch())
                 .reduce(0, Math::max);
+    }
+
+    private static ErrorDetail revisionTooHigh(long floor) {
+        return Errors.precondition(
+                "cannot restore or recover: revisions would continue at " + floor
+                        + ", which is too close to the maximum of 2^53",
+                "New revisions start at the current time in microseconds, or above those of the backup. Check this"
+                        + " machine's clock, and the revision and time of the backup.");
     }
 }

@@ -1,8 +1,11 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
@@ -70,7 +73,7 @@ public final class LeasePauses {
     /** Returns a retryable error while the named pause or the global one is in effect, otherwise null. */
     public static @Nullable ErrorDetail checkNotPaused(CommandContext context, String name) {
         long remainingMs = Math.max(untilMs(context.view(), ALL), untilMs(context.view(), name)) - context.timeMs();
-        return remainingMs <= 0 ? null : CommandErrors.leasesPaused(remainingMs);
+        return remainingMs <= 0 ? null : leasesPaused(remainingMs);
     }
 
     private static long untilMs(StoreView view, String name) {
@@ -80,5 +83,17 @@ public final class LeasePauses {
 
     private static byte[] key(String name) {
         return (PREFIX + name).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static ErrorDetail leasesPaused(long remainingMs) {
+        return RegistryException.detail(
+                        ErrorCode.NO_QUORUM,
+                        "new leases are paused, because a leader or worker from before the registry was restored may"
+                                + " hold its lease for another "
+                                + Math.ceilDiv(remainingMs, 1_000) + " s",
+                        "Wait, and then retry. If all earlier leaders and workers have stopped, an administrator can"
+                                + " end the pause by saving a backup and restoring it with --skip-lease-wait.")
+                .setRetryDelay(Times.duration(Math.min(remainingMs, RETRY_DELAY_MS_MAX)))
+                .build();
     }
 }

@@ -1,7 +1,9 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
@@ -66,6 +68,12 @@ public final class LeaseRows {
     /** Returns an error if the limit on leases has been reached, otherwise null. */
     public static @Nullable ErrorDetail checkLimit(CommandContext context) {
         long max = context.limits().leasesMax();
-        return context.hasRoom(COUNT_NAME, max) ? null : CommandErrors.tooManyLeases(max);
+        return context.hasRoom(COUNT_NAME, max)
+                ? null
+                : Errors.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the registry has reached its limit of " + max + " leases",
+                        "Deregister unused peers, workers and election candidates, or raise limits.peers-max on every"
+                                + " node.");
     }
 }

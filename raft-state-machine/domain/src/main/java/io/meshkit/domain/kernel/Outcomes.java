@@ -8,6 +8,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.WireField;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
@@ -67,7 +68,10 @@ public final class Outcomes {
     static CommandOutcome postponed(long revision) {
         return CommandOutcome.newBuilder()
                 .setPostponed(true)
-                .setRejection(CommandErrors.postponed())
+                .setRejection(Errors.of(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the mutation was not applied, because too many mutations of large records are in progress",
+                        "Retry with the same request id, and send fewer at a time."))
                 .setRevision(revision)
                 .build();
     }

@@ -1,8 +1,11 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PolicyRequirement;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +40,7 @@ final class PolicyEnforcer {
         List<PolicyRequirement> unmet = requirements.stream()
                 .filter(requirement -> !requirement.getMet())
                 .toList();
-        return unmet.isEmpty() ? null : CommandErrors.requirementsNotMet(unmet);
+        return unmet.isEmpty() ? null : requirementsNotMet(unmet);
     }
 
     /**
@@ -49,7 +52,50 @@ final class PolicyEnforcer {
                 .filter(requirement -> requirement.getKind() != PolicyRequirement.Kind.APPROVAL)
                 .toList();
         return otherRequirements.size() == requirements.size()
-                ? CommandErrors.approvalNotRequired()
+                ? Errors.ofField(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "options.requestApproval",
+                        "no policy requires an approval for this request",
+                        "Send it again without requesting an approval.")
                 : checkRequirements(otherRequirements);
+    }
+
+    private static ErrorDetail requirementsNotMet(List<PolicyRequirement> unmet) {
+        String message = unmet.stream()
+                .map(requirement -> "policy " + requirement.getPolicy() + " requires " + requirement.getDetail())
+                .collect(Collectors.joining("; "));
+        String remedies = unmet.stream()
+                .map(requirement -> remedyFor(requirement.getKind()))
+                .distinct()
+                .collect(Collectors.joining(" "));
+        return Errors.ofField(
+                ErrorCode.FORBIDDEN,
+                optionFieldFor(unmet.getFirst().getKind()),
+                message,
+                remedies + " A dry run lists all requirements.");
+    }
+
+    private static String remedyFor(PolicyRequirement.Kind kind) {
+        return switch (kind) {
+            case REASON -> "Specify a reason with --reason, options.reason or the header x-meshkit-reason.";
+            case APPROVAL ->
+                "Request approval with --request-approval, options.requestApproval or the header"
+                        + " x-meshkit-request-approval. Once it is approved, send the same request with --approval,"
+                        + " options.approvalId or the header x-meshkit-approval.";
+            case TICKET ->
+                "Specify a change ticket with --ticket, options.changeTicket or the header x-meshkit-change-ticket.";
+            case KIND_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalStateException("unknown kind of policy requirement");
+        };
+    }
+
+    private static String optionFieldFor(PolicyRequirement.Kind kind) {
+        return switch (kind) {
+            case REASON -> "options.reason";
+            case TICKET -> "options.changeTicket";
+            case APPROVAL -> "options.approvalId";
+            case KIND_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalStateException("unknown kind of policy requirement");
+        };
     }
 }

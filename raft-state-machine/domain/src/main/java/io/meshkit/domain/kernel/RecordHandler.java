@@ -2,6 +2,7 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
@@ -231,7 +232,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
             return done(current, currentRow, false);
         }
         if (context.hasChanged(ref)) {
-            return new Step.Refused(CommandErrors.changedTwice(ref));
+            return new Step.Refused(changedTwice(ref));
         }
         if (current == null && !context.hasRoom(kind.name(), kind.countMax(context.limits()))) {
             return new Step.Refused(kind.limitReachedError(context));
@@ -254,7 +255,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
             throw new IllegalStateException("cannot remove a missing " + kind.name());
         }
         if (context.hasChanged(ref)) {
-            return new Step.Refused(CommandErrors.changedTwice(ref));
+            return new Step.Refused(changedTwice(ref));
         }
         context.remove(ref, current, currentRow);
         return done(current, currentRow, true);
@@ -262,5 +263,12 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
 
     private Step done(T record, byte[] row, boolean removed) {
         return new Step.Done(record, row, kind.meta(record), removed);
+    }
+
+    private static ErrorDetail changedTwice(RecordRef<?> ref) {
+        return Errors.of(
+                ErrorCode.INVALID_REQUEST,
+                ref.kind().name() + " " + ref.name() + " changes more than once in the transaction",
+                "Combine the changes into one operation.");
     }
 }

@@ -2,10 +2,12 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
@@ -64,7 +66,10 @@ public interface RecordKind<T extends Message> {
 
     /** Returns the error for a new record once there are {@link #countMax} of this kind. */
     default ErrorDetail limitReachedError(CommandContext context) {
-        return CommandErrors.tooManyRecords(countMax(context.limits()), name());
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "the registry has reached its limit of " + countMax(context.limits()) + " " + Errors.plural(name()),
+                "Delete those that are no longer needed.");
     }
 
     /** Returns an error if a quota forbids another record in this one's namespace, otherwise null. */

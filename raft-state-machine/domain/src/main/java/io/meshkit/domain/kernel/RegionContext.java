@@ -1,6 +1,10 @@
 package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.ErrorDetail;
@@ -98,13 +102,18 @@ public final class RegionContext {
             return null;
         }
         if (touchesLocal && command instanceof TransactRequest) {
-            return CommandErrors.mixedTransaction();
+            return Errors.precondition(
+                    "the transaction includes both replicated records and records that are local to this region",
+                    "Use one transaction for the replicated records, and another for the local ones.");
         }
         ErrorDetail error = checkMayWrite();
         // Leases must expire even while writes are fenced, or a dead client would keep what its lease holds.
         return error != null || !row().getFenced() || command instanceof SettleLeasesRequest
                 ? error
-                : CommandErrors.writesFenced(row().getName());
+                : Errors.precondition(
+                        "an operator has fenced (blocked) writes in region " + row().getName(),
+                        "To see who did so and why, run 'omnirelay mesh audit list --rpc FenceWrites'. To allow writes"
+                                + " again, run: omnirelay mesh replication unfence");
     }
 
     /** Returns an error if this region may not change replicated records now, otherwise null. */
@@ -114,7 +123,12 @@ public final class RegionContext {
         }
         if (row().getWritesStopped()) {
             Failover failover = Topology.of(view).record().getFailover();
-            return CommandErrors.writesPaused(failover);
+            return RegistryException.detail(
+                            ErrorCode.NO_QUORUM,
+                            "writes are paused for the failover from " + failover.getFrom() + " to " + failover.getTo(),
+                            "Retry shortly. To see the progress, run: omnirelay mesh replication status")
+                    .setRetryDelay(Times.duration(RETRY_DELAY_MS))
+                    .build();
         }
         return row().getRole() == RegionRole.REGION_ROLE_PRIMARY
                 ? null

@@ -1,6 +1,7 @@
 package io.meshkit.domain.kernel;
 
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ReplicationScope;
 import java.util.List;
 
@@ -55,11 +56,18 @@ public final class ReplicatedScope {
                         scope.getKindsCount(),
                         i -> check.that(
                                 SELECTABLE_KINDS.contains(scope.getKinds(i)),
-                                () -> CommandErrors.kindNotReplicable(field, scope.getKinds(i))))
+                                () -> Errors.invalid(
+                                        field + ".kinds",
+                                        "the kind " + Check.quote(scope.getKinds(i))
+                                                + " cannot be selected for replication",
+                                        "Choose from: " + String.join(", ", SELECTABLE_KINDS) + ".")))
                 .ids(field + ".namespaces", scope.getNamespacesList())
                 .that(
                         scope.getNamespacesCount() == 0 || includesKind(scope, "shard"),
-                        () -> CommandErrors.namespacesWithoutShards(field));
+                        () -> Errors.invalid(
+                                field + ".namespaces",
+                                "the replication scope lists namespaces, but does not include shards",
+                                "Add the kind shard, or omit the namespaces."));
     }
 
     /** Returns true if the scope includes the kind. A scope that lists no kinds includes all of them. */

@@ -2,12 +2,14 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.outcomes.OutcomeAccount;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RestoreRow;
@@ -45,7 +47,14 @@ public final class Restoration {
 
     /** Returns the error that clients get while a restore is running, or null if none is. */
     public static @Nullable ErrorDetail checkNotRestoring(@Nullable RestoreRow restoreInProgress) {
-        return restoreInProgress == null ? null : CommandErrors.restoreInProgress(restoreInProgress);
+        return restoreInProgress == null
+                ? null
+                : Errors.of(
+                        ErrorCode.NO_QUORUM,
+                        "the registry is being restored from a backup; " + restoreInProgress.getRecords()
+                                + " records have been restored so far",
+                        "Retry later. If the restore was interrupted, 'omnirelay quorum status' shows the command that"
+                                + " finishes it.");
     }
 
     /** Returns the progress of the running restore, or null if there is none. */

@@ -1,8 +1,10 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
@@ -112,12 +114,31 @@ public record Topology(Replication record) {
 
     /** Returns the error with which a recovered region refuses calls until it follows the primary. */
     public static ErrorDetail recoveringError(String localRegion) {
-        return CommandErrors.regionRecovering(localRegion);
+        return Errors.of(
+                ErrorCode.NO_QUORUM,
+                "region " + localRegion
+                        + " was recovered, and serves no clients until it has copied the primary's records and"
+                        + " revocations",
+                "Use another region, or retry later. To see the progress, run: omnirelay mesh replication status");
     }
 
     /** Returns the error with which a follower region redirects a write to the primary. */
     public ErrorDetail redirectError(String localRegion) {
         ErrorDetail.Primary address = primaryAddress();
-        return CommandErrors.notPrimary(localRegion, this, address);
+        return notPrimary(localRegion, this, address);
+    }
+
+    private static ErrorDetail notPrimary(String localRegion, Topology topology, ErrorDetail.Primary address) {
+        List<String> nodes = address.getNodesList().stream()
+                .map(node ->
+                        node.getHost() + ":" + (node.getHttpsPort() > 0 ? node.getHttpsPort() : node.getGrpcPort()))
+                .toList();
+        return Errors.precondition(
+                        "region " + localRegion + " cannot accept this request: the primary is " + topology.primary()
+                                + " (failover epoch " + topology.epoch() + ")",
+                        "Send the request to " + String.join(" or ", nodes) + ".")
+                .toBuilder()
+                .setPrimary(address)
+                .build();
     }
 }

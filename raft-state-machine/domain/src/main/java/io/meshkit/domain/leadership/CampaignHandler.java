@@ -2,6 +2,8 @@ package io.meshkit.domain.leadership;
 
 import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -12,6 +14,7 @@ import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
@@ -101,10 +104,20 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
             return putIfItFits(context, current, updatedScope.build());
         }
         if (!request.getQueue()) {
-            return Decision.refuse(LeadershipErrors.hasLeader(updatedScope, request.getCandidateId()));
+            return Decision.refuse(Errors.precondition(
+                    updatedScope.getScope() + " is already held by "
+                            + (updatedScope.getLeaderId().equals(request.getCandidateId())
+                                    ? "an earlier campaign of "
+                                    : "")
+                            + updatedScope.getLeaderId(),
+                    "Retry later, or set queue to true in the request (--queue in the CLI) to wait for it."));
         }
         if (updatedScope.getCandidatesCount() >= DomainLimits.LEADERSHIP_CANDIDATES_MAX) {
-            return Decision.refuse(LeadershipErrors.tooManyCandidates(updatedScope.getScope()));
+            return Decision.refuse(Errors.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "election " + updatedScope.getScope() + " has reached the limit of "
+                            + DomainLimits.LEADERSHIP_CANDIDATES_MAX + " waiting candidates",
+                    "Retry after some candidates have resigned."));
         }
         return putIfItFits(
                 context, current, updatedScope.addCandidates(candidate).build());
@@ -116,7 +129,7 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
         boolean fits = context.featureLevel() < FeatureLevel.STORAGE_CHARGES
                 || updated.getSerializedSize() <= DomainLimits.LEADERSHIP_BYTES_MAX
                 || (current != null && labelChars(updated) <= labelChars(current));
-        return fits ? Decision.put(updated) : Decision.refuse(LeadershipErrors.tooLarge(updated));
+        return fits ? Decision.put(updated) : Decision.refuse(tooLarge(updated));
     }
 
     private static long labelChars(Leadership scope) {
@@ -135,5 +148,15 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
             }
         }
         return -1;
+    }
+
+    private static ErrorDetail tooLarge(Leadership election) {
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "election " + election.getScope() + " would take "
+                        + Quantities.formatBytes(election.getSerializedSize())
+                        + " with its candidates, and the limit is "
+                        + Quantities.formatBytes(DomainLimits.LEADERSHIP_BYTES_MAX),
+                "Give the candidates fewer or shorter labels.");
     }
 }

@@ -2,6 +2,8 @@ package io.meshkit.domain.leadership;
 
 import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Leadership;
@@ -31,10 +33,21 @@ public final class Fencing {
         Leadership leadership = LEADERSHIP.get(view, LEADERSHIP.ref(scope));
         long currentToken = leadership == null ? 0 : leadership.getFencingToken();
         if (options.getFencingToken() != currentToken) {
-            return LeadershipErrors.staleToken(options.getFencingToken(), scope, leadership);
+            return Errors.ofField(
+                    ErrorCode.STALE_FENCING_TOKEN,
+                    FIELD,
+                    "fencing token " + options.getFencingToken() + " is not valid for election " + scope + ", "
+                            + (leadership == null
+                                    ? "which does not exist"
+                                    : "whose current token is " + leadership.getFencingToken()),
+                    "Stop acting as the leader, and campaign again.");
         }
         if (leadership == null || leadership.getLeaderId().isEmpty()) {
-            return LeadershipErrors.leadershipEnded(currentToken, scope);
+            return Errors.ofField(
+                    ErrorCode.LEASE_EXPIRED,
+                    FIELD,
+                    "the holder of fencing token " + currentToken + " is no longer the leader of election " + scope,
+                    "Its lease expired, or it resigned. Stop acting as the leader, and campaign again.");
         }
         return null;
     }

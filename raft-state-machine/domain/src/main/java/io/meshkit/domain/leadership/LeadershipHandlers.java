@@ -6,6 +6,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.DeleteLeadershipRequest;
 import io.meshkit.v1.DeleteLeadershipResponse;
 import io.meshkit.v1.Leadership;
@@ -36,6 +37,9 @@ public final class LeadershipHandlers {
             CommandContext context, DeleteLeadershipRequest request, Leadership current) {
         return current.getLeaderId().isEmpty()
                 ? Decision.remove()
-                : Decision.refuse(LeadershipErrors.deletionWithLeader(current));
+                : Decision.refuse(Errors.precondition(
+                        "election " + current.getScope() + " cannot be deleted while " + current.getLeaderId()
+                                + " is its leader",
+                        "Have any waiting candidates and the leader resign first."));
     }
 }

@@ -59,7 +59,11 @@ final class ResignHandler extends RecordHandlerWrapper<ResignRequest, Leadership
             return Decision.put(current);
         }
         if (request.getLeaseId() == 0 && leaseIds.size() > 1) {
-            return Decision.refuse(LeadershipErrors.ambiguousCandidate(current, request.getCandidateId(), leaseIds));
+            return Decision.refuse(Errors.precondition(
+                    "election " + current.getScope() + " has " + leaseIds.size() + " candidates with the id "
+                            + request.getCandidateId(),
+                    "Choose one by its lease (--lease in the CLI). In the order of their turns, the leases are "
+                            + leaseIds + "."));
         }
         long leaseId = request.getLeaseId() == 0 ? leaseIds.getFirst() : request.getLeaseId();
         if (!leaseIds.contains(leaseId)) {

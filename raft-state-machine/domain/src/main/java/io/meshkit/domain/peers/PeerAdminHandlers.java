@@ -6,6 +6,7 @@ import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -172,7 +173,8 @@ public final class PeerAdminHandlers {
     }
 
     static Decision<Peer> rejectQuarantined(Peer peer, String action) {
-        return Decision.refuse(PeerErrors.quarantined(peer, action));
+        return Decision.refuse(Errors.precondition(
+                "peer " + peer.getId() + " is quarantined and cannot be " + action, "Unquarantine it first."));
     }
 
     private static Decision<Peer> transitionTo(Peer peer, PeerTransition transition, String action, String hint) {
@@ -195,7 +197,8 @@ public final class PeerAdminHandlers {
             return rejectQuarantined(peer, action);
         }
         String state = peer.getAdminState().name().substring("PEER_ADMIN_STATE_".length());
-        return Decision.refuse(PeerErrors.illegalTransition(peer, state, action, hint));
+        return Decision.refuse(
+                Errors.precondition("peer " + peer.getId() + " is " + state + " and cannot be " + action, hint));
     }
 
     private static IllegalStateException unknownAdminState(Peer peer) {

@@ -105,7 +105,7 @@ public final class PeerHandlers {
         }
         if (request.hasDown()) {
             checkDown(request.getDown(), check);
-            check.that(!request.hasLeaseTtl(), PeerErrors::downWithLease);
+            check.that(!request.hasLeaseTtl(), PeerHandlers::downWithLease);
         }
     }
 
@@ -140,7 +140,10 @@ public final class PeerHandlers {
         }
         if (request.hasDown() && current.getStatus() != PeerStatus.PEER_STATUS_LEFT) {
             // A process that failed to start must not overwrite the record of a running one with the same id.
-            return Decision.refuse(PeerErrors.downBeforeLeaving(current));
+            return Decision.refuse(Errors.precondition(
+                    "peer " + current.getId()
+                            + " cannot be registered as down, because it exists and may still be running",
+                    "To mark an existing peer as down, call LeavePeer with the reason."));
         }
         // The fields that the registry manages keep their values. handsOver is true while a draining peer's shards are
         // being moved away.
@@ -163,7 +166,11 @@ public final class PeerHandlers {
         }
         boolean mayReplace = request.getReplace() || Etags.requiresExistingRecord(request.getOptions());
         if (!mayReplace && !PEER.sameContent(current, updatedPeer.build())) {
-            return Decision.refuse(PeerErrors.alreadyExists(current));
+            return Decision.refuse(Errors.alreadyExists(
+                    "peer",
+                    current.getId(),
+                    current.getMeta().getModRevision(),
+                    "To replace the peer, pass its etag as if_match. To change individual fields, call UpdatePeer."));
         }
         if (request.hasLeaseTtl() || current.getStatus() == PeerStatus.PEER_STATUS_LEFT) {
             updatedPeer.setStatus(PeerStatus.PEER_STATUS_ALIVE);
@@ -247,7 +254,7 @@ public final class PeerHandlers {
 
     private static void checkLabels(LabelPeerRequest request, Check check) {
         check.id("id", request.getId())
-                .that(request.getSetCount() + request.getRemoveCount() > 0, PeerErrors::noLabels);
+                .that(request.getSetCount() + request.getRemoveCount() > 0, PeerHandlers::noLabels);
         Labels.check(request.getSetMap(), "set", request.getRemoveList(), "remove", check);
     }
 
@@ -273,6 +280,14 @@ public final class PeerHandlers {
         if (cluster.isEmpty() || CLUSTER.exists(context.view(), CLUSTER.ref(cluster))) {
             return null;
         }
-        return PeerErrors.clusterNotFound(cluster);
+        return Errors.missingReference("peer.clusterId", "cluster", cluster, "Create the cluster first.");
+    }
+
+    private static ErrorDetail downWithLease() {
+        return Errors.invalid("leaseTtl", "a peer that is registered as down cannot have a lease", "Omit leaseTtl.");
+    }
+
+    private static ErrorDetail noLabels() {
+        return Errors.invalid("set", "the request contains no labels", "Specify at least one label to set or remove.");
     }
 }

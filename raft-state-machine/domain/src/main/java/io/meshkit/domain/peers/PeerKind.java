@@ -2,6 +2,7 @@ package io.meshkit.domain.peers;
 
 import com.google.protobuf.Timestamp;
 import io.meshkit.api.DownReasons;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
@@ -11,6 +12,7 @@ import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.v1.DownReason;
@@ -168,6 +170,13 @@ public final class PeerKind extends AbstractRecordKind<Peer> {
         if (context.featureLevel() < FeatureLevel.PEER_LIMIT) {
             return super.limitReachedError(context);
         }
-        return PeerErrors.tooManyPeers(context.count(this), countMax(context.limits()));
+        return tooManyPeers(context.count(this), countMax(context.limits()));
+    }
+
+    private static ErrorDetail tooManyPeers(long count, long max) {
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "the registry has " + count + (count == 1 ? " peer" : " peers") + ", and its limit is " + max,
+                "Deregister peers that are no longer needed, or raise limits.peers-max on every node.");
     }
 }

@@ -2,6 +2,7 @@ package io.meshkit.domain.peers;
 
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,17 @@ public final class PeerShardCheck {
             return null;
         }
         return ownedCount == 0 && ledCount == 0
-                ? PeerErrors.holdsShards(peer, heldCount)
-                : PeerErrors.ownsShards(peer, ownedCount, ledCount);
+                ? Errors.precondition(
+                        "peer " + peer + " still holds " + IndexScans.formatCount(heldCount, "shard"),
+                        "Wait until its worker has released them, or its lease has expired.")
+                : ownsShards(peer, ownedCount, ledCount);
+    }
+
+    private static ErrorDetail ownsShards(String peer, int ownedCount, int ledCount) {
+        return Errors.precondition(
+                "peer " + peer + " still owns " + IndexScans.formatCount(ownedCount, "shard") + " and is the leader of "
+                        + IndexScans.formatCount(ledCount, "shard"),
+                "Give those shards another owner or leader first, with: omnirelay mesh shards assign NAMESPACE SHARD"
+                        + " --owner PEER --leader PEER");
     }
 }

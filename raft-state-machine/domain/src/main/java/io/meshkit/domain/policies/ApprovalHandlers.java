@@ -3,6 +3,7 @@ package io.meshkit.domain.policies;
 import static io.meshkit.domain.policies.ApprovalKind.APPROVAL;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.Authorization;
 import io.meshkit.domain.kernel.CommandContext;
@@ -15,6 +16,8 @@ import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApprovalMutationResponse;
 import io.meshkit.v1.ApprovalVote;
@@ -23,6 +26,7 @@ import io.meshkit.v1.Command;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RejectMutationRequest;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -94,9 +98,12 @@ public final class ApprovalHandlers {
             if (approval == null) {
                 // A caller that may not read approvals gets FORBIDDEN instead of learning that this one does not exist.
                 if (!Approvals.mayRead(context, ref.name(), null)) {
-                    Authorization.recordDenial(context, PolicyErrors.approvalForbidden(ref.name()));
+                    Authorization.recordDenial(context, approvalForbidden(ref.name()));
                 }
-                return new Reply.Rejected(PolicyErrors.approvalNotFound(ref.name()));
+                return new Reply.Rejected(Errors.of(
+                        ErrorCode.NOT_FOUND,
+                        "approval " + ref.name() + " does not exist",
+                        "It may have been used or rejected, or have expired. Check the id and the audit history."));
             }
             ErrorDetail mutationError = approval.getRequester().equals(context.principal())
                     ? null
@@ -122,10 +129,16 @@ public final class ApprovalHandlers {
             CommandContext context, Approval approval, @Nullable ErrorDetail error) {
         String approver = context.principal();
         if (approval.getRequester().equals(approver)) {
-            return PolicyErrors.selfApproval(approval);
+            return Errors.of(
+                    ErrorCode.FORBIDDEN,
+                    approval.getRequester() + " requested approval " + approval.getId() + " and cannot also approve it",
+                    "Another user must approve it.");
         }
         if (Approvals.isExpired(approval, context)) {
-            return PolicyErrors.approvalExpired(approval);
+            return Errors.precondition(
+                    "approval " + approval.getId() + " has expired; it was valid until "
+                            + Instant.ofEpochMilli(Times.unixMs(approval.getExpiresAt())),
+                    "Have " + approval.getRequester() + " request a new approval.");
         }
         if (error != null) {
             return error;
@@ -135,7 +148,10 @@ public final class ApprovalHandlers {
             return null;
         }
         if (approval.getApprovedByCount() >= DomainLimits.APPROVALS_REQUIRED_MAX) {
-            return PolicyErrors.enoughApprovals(approval);
+            return Errors.precondition(
+                    "approval " + approval.getId() + " already has the maximum of " + approval.getApprovedByCount()
+                            + " approvers",
+                    "Have " + approval.getRequester() + " send the request with this approval.");
         }
         ApprovalVote.Builder vote = ApprovalVote.newBuilder()
                 .setPrincipal(approver)
@@ -176,11 +192,31 @@ public final class ApprovalHandlers {
             Authorization.recordDenial(
                     context,
                     Approvals.mayRead(context, approval.getId(), approval)
-                            ? PolicyErrors.mutationWouldFail(
+                            ? mutationWouldFail(
                                     approval, forbidden.toBuilder().clearField().build())
-                            : PolicyErrors.approvalForbidden(approval.getId()));
+                            : approvalForbidden(approval.getId()));
         }
         ErrorDetail error = trial.error();
-        return error == null ? null : PolicyErrors.mutationWouldFail(approval, error);
+        return error == null ? null : mutationWouldFail(approval, error);
+    }
+
+    /** Used both for a missing approval and for one that the caller may not see, so that neither is revealed. */
+    private static ErrorDetail approvalForbidden(String id) {
+        return Errors.of(
+                ErrorCode.FORBIDDEN,
+                "approving or rejecting " + id + " requires permission to perform the requested mutation",
+                "Have a user with that permission do it. If you have the permission, check the id with the requester."
+                        + " The approval may also have been used or rejected, or have expired.");
+    }
+
+    private static ErrorDetail mutationWouldFail(Approval approval, ErrorDetail cause) {
+        boolean forbidden = Authorization.isForbidden(cause);
+        String problem = forbidden
+                ? approvalForbidden(approval.getId()).getMessage()
+                : "the mutation of approval " + approval.getId() + " would now be rejected";
+        return cause.toBuilder()
+                .setCode(forbidden ? cause.getCode() : ErrorCode.PRECONDITION_FAILED.name())
+                .setMessage(problem + ": " + cause.getMessage())
+                .build();
     }
 }

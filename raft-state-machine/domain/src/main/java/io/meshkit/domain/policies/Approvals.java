@@ -4,12 +4,15 @@ import static io.meshkit.domain.policies.ApprovalKind.APPROVAL;
 
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnsafeByteOperations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Mutation;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.Approval;
@@ -102,11 +105,11 @@ final class Approvals {
         ExpiredApprovals.sweep(context);
         String requester = context.principal();
         if (context.count(APPROVAL) >= DomainLimits.APPROVALS_MAX) {
-            return PolicyErrors.tooManyApprovals("the registry", DomainLimits.APPROVALS_MAX);
+            return tooManyApprovals("the registry", DomainLimits.APPROVALS_MAX);
         }
         if (IndexScans.count(context.view(), ApprovalKind.byRequesterPrefix(requester))
                 >= DomainLimits.APPROVALS_PER_REQUESTER_MAX) {
-            return PolicyErrors.tooManyApprovals(requester, DomainLimits.APPROVALS_PER_REQUESTER_MAX);
+            return tooManyApprovals(requester, DomainLimits.APPROVALS_PER_REQUESTER_MAX);
         }
         Mutation mutation = context.mutation();
         // A config document cannot be split into smaller mutations, so it has its own size limit. Its non-ASCII
@@ -122,7 +125,11 @@ final class Approvals {
         int bytesMax =
                 isConfigDocument ? DomainLimits.CONFIG_ENCODED_BYTES_MAX : DomainLimits.APPROVAL_MUTATION_BYTES_MAX;
         if (bytes > bytesMax) {
-            return PolicyErrors.tooLargeToApprove(bytes, bytesMax);
+            return Errors.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the mutation is too large for an approval request: it has " + Quantities.formatBytes(bytes)
+                            + ", and the limit is " + Quantities.formatBytes(bytesMax),
+                    "Split it into smaller mutations.");
         }
         int requiredVotes = 0;
         long ttlMs = Long.MAX_VALUE;
@@ -146,5 +153,13 @@ final class Approvals {
         ApprovalKind.putMutation(context, id, Operations.wrap(context.command(), requester));
         context.runUnchecked(() -> context.create(APPROVAL.ref(id), approval.build()));
         return null;
+    }
+
+    private static ErrorDetail tooManyApprovals(String owner, long max) {
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                owner + " has reached its limit of " + max + " pending approvals",
+                "Reject those that are no longer needed, or wait until some have been used or have expired. To list"
+                        + " them, run: omnirelay mesh approvals list");
     }
 }

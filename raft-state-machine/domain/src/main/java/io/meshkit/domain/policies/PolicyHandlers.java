@@ -13,6 +13,7 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ActionPolicyMutationResponse;
 import io.meshkit.v1.DeleteActionPolicyRequest;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PolicyRequirement;
 import io.meshkit.v1.PutActionPolicyRequest;
 import java.util.List;
@@ -55,18 +56,21 @@ public final class PolicyHandlers {
         check.id(field + "id", policy.getId())
                 .meta(field + "meta", policy.getMeta())
                 .text(field + "description", policy.getDescription())
-                .that(policy.getVerbsCount() > 0, PolicyErrors::noVerbs)
+                .that(policy.getVerbsCount() > 0, PolicyHandlers::noVerbs)
                 .each(
                         field + "verbs",
                         policy.getVerbsCount(),
                         i -> check.that(
                                 RPC_NAME_PATTERN.matcher(policy.getVerbs(i)).matches(),
-                                () -> PolicyErrors.invalidVerb(field + "verbs[" + i + "]", policy.getVerbs(i))))
+                                () -> Errors.invalid(
+                                        field + "verbs[" + i + "]",
+                                        "invalid verb " + Check.quote(policy.getVerbs(i)),
+                                        "Specify the name of an RPC or a pattern, such as DrainPeer, Delete* or *.")))
                 .ids(field + "namespaces", policy.getNamespacesList())
                 .ids(field + "clusters", policy.getClustersList())
                 .that(
                         policy.getRequireReason() || policy.getRequireTicket() || policy.getRequiredApprovals() > 0,
-                        PolicyErrors::noRequirements)
+                        PolicyHandlers::noRequirements)
                 .that(
                         policy.getRequiredApprovals() >= 0
                                 && policy.getRequiredApprovals() <= DomainLimits.APPROVALS_REQUIRED_MAX,
@@ -77,9 +81,9 @@ public final class PolicyHandlers {
                                 DomainLimits.APPROVALS_REQUIRED_MAX))
                 .that(
                         policy.getTicketPattern().isEmpty() || policy.getRequireTicket(),
-                        PolicyErrors::patternWithoutTicket);
+                        PolicyHandlers::patternWithoutTicket);
         if (policy.hasApprovalTtl()) {
-            check.that(policy.getRequiredApprovals() > 0, PolicyErrors::ttlWithoutApprovals)
+            check.that(policy.getRequiredApprovals() > 0, PolicyHandlers::ttlWithoutApprovals)
                     .duration(
                             field + "approvalTtl",
                             policy.getApprovalTtl(),
@@ -89,7 +93,7 @@ public final class PolicyHandlers {
         AccessChecks.checkGroups(field + "approvers", policy.getApproversList(), check);
         check.that(
                 policy.getApproversCount() == 0 || policy.getRequiredApprovals() > 0,
-                PolicyErrors::approversWithoutApprovals);
+                PolicyHandlers::approversWithoutApprovals);
         TicketPattern.check(field + "ticketPattern", policy.getTicketPattern(), check);
     }
 
@@ -110,5 +114,40 @@ public final class PolicyHandlers {
     /** Returns true if the policy names the RPC, exactly or by its prefix. */
     public static boolean matchesRpc(ActionPolicy policy, String verb) {
         return ActionPolicies.matchesRpc(policy, verb);
+    }
+
+    private static ErrorDetail noVerbs() {
+        return Errors.invalid(
+                "actionPolicy.verbs",
+                "the policy has no verbs",
+                "Specify at least one RPC name, such as DrainPeer, or * for all mutations.");
+    }
+
+    private static ErrorDetail noRequirements() {
+        return Errors.invalid(
+                "actionPolicy.requireReason",
+                "the policy has no requirements",
+                "Set requireReason, requireTicket or requiredApprovals, or delete the policy.");
+    }
+
+    private static ErrorDetail patternWithoutTicket() {
+        return Errors.invalid(
+                "actionPolicy.ticketPattern",
+                "the policy has a ticket pattern, but does not require a ticket",
+                "Set requireTicket too.");
+    }
+
+    private static ErrorDetail ttlWithoutApprovals() {
+        return Errors.invalid(
+                "actionPolicy.approvalTtl",
+                "the policy has an approval TTL, but does not require approvals",
+                "Set requiredApprovals too.");
+    }
+
+    private static ErrorDetail approversWithoutApprovals() {
+        return Errors.invalid(
+                "actionPolicy.approvers",
+                "the policy lists approvers, but does not require approvals",
+                "Set requiredApprovals too.");
     }
 }

@@ -2,6 +2,7 @@ package io.meshkit.domain.policies;
 
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 
 /**
  * The pattern that an action policy requires a mutation's change ticket to match, such as {@code CHG-#}. Here,
@@ -19,9 +20,18 @@ record TicketPattern(String text) {
             char c = text.charAt(i);
             // A # matches all consecutive digits, so a digit or another # after it could never match.
             char next = i + 1 < text.length() ? text.charAt(i + 1) : ' ';
-            check.that(c != '*' || i + 1 == text.length(), () -> PolicyErrors.misplacedWildcard(field, text));
             check.that(
-                    c != '#' || !(isDigit(next) || next == '#'), () -> PolicyErrors.digitAfterNumberSign(field, text));
+                    c != '*' || i + 1 == text.length(),
+                    () -> Errors.invalid(
+                            field,
+                            "* is not at the end of the ticket pattern " + Check.quote(text),
+                            "Move the * to the end, or remove it."));
+            check.that(
+                    c != '#' || !(isDigit(next) || next == '#'),
+                    () -> Errors.invalid(
+                            field,
+                            "# is followed by a digit or another # in the ticket pattern " + Check.quote(text),
+                            "Use a single #, which matches a whole sequence of digits."));
         }
     }
 

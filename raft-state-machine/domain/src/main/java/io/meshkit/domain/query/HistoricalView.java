@@ -1,6 +1,8 @@
 package io.meshkit.domain.query;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KindCatalog;
@@ -67,7 +69,7 @@ public final class HistoricalView {
                 byte[] row = JournalRows.unpack(cursor.value());
                 bytes += row.length;
                 if (bytes > bytesMax) {
-                    return new Result.Gone(QueryErrors.revisionCompacted(state, revision));
+                    return new Result.Gone(revisionCompacted(state, revision));
                 }
                 undo(pastView, kinds, EncodedDocuments.readAuditEntry(row), FeatureLevel.of(state));
             }
@@ -101,7 +103,7 @@ public final class HistoricalView {
             }
             bytes += entry.getSerializedSize();
             if (bytes > BYTES_MAX) {
-                return new Result.Gone(QueryErrors.revisionCompacted(state, revision));
+                return new Result.Gone(revisionCompacted(state, revision));
             }
             for (RecordChange change : entry.getChangesList().reversed()) {
                 restore(pastView, kinds.ofName(change.getKind()), change, FeatureLevel.of(state));
@@ -134,7 +136,7 @@ public final class HistoricalView {
             return new Result.View(view);
         }
         if (revision + 1 < StateRows.oldestWatchableRevision(state) || newestRevision - revision > revisionsMax) {
-            return new Result.Gone(QueryErrors.revisionCompacted(state, revision));
+            return new Result.Gone(revisionCompacted(state, revision));
         }
         return null;
     }
@@ -190,5 +192,17 @@ public final class HistoricalView {
     @SuppressWarnings("unchecked") // The kind determines the type of its message.
     private static <T extends Message> T unwrap(RegistryRecord record) {
         return (T) KindCatalog.unwrap(record);
+    }
+
+    private static ErrorDetail revisionCompacted(StateRow state, long revision) {
+        return RegistryException.detail(
+                        ErrorCode.COMPACTED,
+                        "the state at revision " + revision
+                                + " is no longer available, because too much has changed since",
+                        "Restart the list without a cursor and with larger pages, or read the initial state of a watch"
+                                + " instead.")
+                .setCurrentRevision(state.getRevision())
+                .setLowWatermarkRevision(StateRows.oldestWatchableRevision(state))
+                .build();
     }
 }

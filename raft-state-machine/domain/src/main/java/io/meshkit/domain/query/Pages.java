@@ -2,6 +2,7 @@ package io.meshkit.domain.query;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.rows.EncodedDocuments;
@@ -154,10 +155,18 @@ public final class Pages {
 
     private static ErrorDetail invalidCursorError(Verification decodedCursor) {
         return switch (decodedCursor) {
-            case Verification.OtherQuorum foreign -> QueryErrors.cursorOfAnotherQuorum();
-            case Verification.OtherRequest other -> QueryErrors.cursorOfAnotherList();
-            case Verification.Forged forged -> QueryErrors.invalidCursor();
-            case Verification.Valid validButOutOfRange -> QueryErrors.cursorOfAnotherList();
+            case Verification.OtherQuorum foreign ->
+                Errors.invalid(
+                        "page.cursor",
+                        "the page cursor was issued by another quorum",
+                        "Restart the list without a cursor.");
+            case Verification.OtherRequest other -> cursorOfAnotherList();
+            case Verification.Forged forged ->
+                Errors.invalid(
+                        "page.cursor",
+                        "the page cursor was not issued by this registry",
+                        "Pass next_cursor unchanged, or restart the list without a cursor.");
+            case Verification.Valid validButOutOfRange -> cursorOfAnotherList();
         };
     }
 
@@ -287,7 +296,13 @@ public final class Pages {
             while (cursor.next()) {
                 rows++;
                 if (rows > DomainLimits.SORTED_ROWS_MAX || readBytes > RECORD_READ_BYTES_MAX) {
-                    check.fail(QueryErrors.tooLargeToSort());
+                    check.fail(Errors.ofField(
+                            ErrorCode.LIMIT_EXCEEDED,
+                            "orderBy",
+                            "the list has more than " + DomainLimits.SORTED_ROWS_MAX + " rows or "
+                                    + (RECORD_READ_BYTES_MAX >> 20) + " MiB to sort",
+                            "Omit the sort order. Alternatively, filter shards by namespace or owner, or peers"
+                                    + " by cluster."));
                     return List.of();
                 }
                 byte[] key = cursor.key();
@@ -310,5 +325,12 @@ public final class Pages {
     private String cursor(long revision, byte[] lastKey) {
         // Encodes the revision, the request's hash and the key of the page's last row, and signs them.
         return tokens.sign(Purpose.CURSOR, revision, listHash, lastKey);
+    }
+
+    private static ErrorDetail cursorOfAnotherList() {
+        return Errors.invalid(
+                "page.cursor",
+                "the page cursor belongs to a different list or filter, or the caller's rights have changed",
+                "Pass next_cursor unchanged and with the same filter, or restart the list without a cursor.");
     }
 }

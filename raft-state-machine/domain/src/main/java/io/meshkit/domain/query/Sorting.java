@@ -50,10 +50,19 @@ public final class Sorting<T> {
             String name = camelCase(words[0]);
             Field<T> field = fields.find(name);
             boolean descending = words.length == 2 && words[1].equals("desc");
-            check.that(field != null, () -> QueryErrors.unknownSortField(words[0], fields))
+            check.that(
+                            field != null,
+                            () -> Errors.invalid(
+                                    "orderBy",
+                                    "the list cannot be sorted by " + Check.quote(words[0]),
+                                    "Use one of: " + String.join(", ", fields.names()) + "."))
                     .that(
                             words.length == 1 || (words.length == 2 && (descending || words[1].equals("asc"))),
-                            () -> QueryErrors.invalidSortOrder(element))
+                            () -> Errors.invalid(
+                                    "orderBy",
+                                    "invalid sort order " + Check.quote(element.trim()),
+                                    "Specify fields, each optionally followed by asc or desc, such as 'region desc,"
+                                            + " role'."))
                     .that(!names.contains(name), () -> Errors.duplicate("orderBy", "sort field", name));
             if (!check.isClean() || field == null) {
                 return new Sorting<>(List.of());

@@ -3,10 +3,12 @@ package io.meshkit.domain.rebalance;
 import static io.meshkit.domain.rebalance.RebalancePlanKind.REBALANCE_PLAN;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
+import io.meshkit.domain.shards.Eligibility;
 import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
@@ -82,7 +84,13 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
             refusal = addRequestedMove(context, owners, namespace, request.getMoves(i), "moves[" + i + "]", moves);
         }
         if (refusal == null && moves.isEmpty()) {
-            refusal = RebalanceErrors.nothingToMove(namespace);
+            refusal = Errors.precondition(
+                    "no rebalance plan was created: no shard that has an owner needs to move in namespace " + namespace,
+                    "A plan includes a shard without an owner only if you specify its move: `omnirelay mesh shards"
+                            + " rebalance plan "
+                            + namespace
+                            + " --move SHARD=NODE`. To move other shards anyway, specify moves to peers other than"
+                            + " their current owners, or lower the policy's tolerancePercent.");
         }
         if (refusal != null) {
             return new Reply.Rejected(refusal);
@@ -111,11 +119,20 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
             List<RebalanceMove> moves) {
         Shard shard = SHARD.get(context.view(), SHARD.ref(namespace, requestedMove.getShardId()));
         if (shard == null) {
-            return RebalanceErrors.shardNotFound(field, namespace, requestedMove);
+            return Errors.missingReference(
+                    field + ".shardId",
+                    "shard",
+                    namespace + "/" + requestedMove.getShardId(),
+                    "To list the shards, run: omnirelay mesh shards list --namespace " + namespace);
         }
         String refusal = owners.eligibility(requestedMove.getToNodeId()).refusal();
         if (refusal != null) {
-            return RebalanceErrors.nodeNotEligible(field, requestedMove, refusal);
+            return Errors.ofField(
+                    ErrorCode.PRECONDITION_FAILED,
+                    field + ".toNodeId",
+                    "cannot move shard " + requestedMove.getShardId() + " to peer " + requestedMove.getToNodeId()
+                            + ": the peer " + Eligibility.explain(refusal),
+                    "Choose another peer. To list the peers and their states, run: omnirelay mesh peers list");
         }
         if (!shard.getOwnerNodeId().equals(requestedMove.getToNodeId())) {
             moves.add(RebalanceMove.newBuilder()

@@ -8,6 +8,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.CancelRebalancePlanRequest;
@@ -20,6 +21,7 @@ import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.ResumeRebalancePlanRequest;
 import io.meshkit.v1.Shard;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -83,10 +85,13 @@ public final class PlanHandlers {
             return Decision.put(plan);
         }
         if (plan.getState() != RebalancePlanState.REBALANCE_PLAN_STATE_PENDING) {
-            return Decision.refuse(RebalanceErrors.illegalTransition(plan, "approved"));
+            return Decision.refuse(illegalTransition(plan, "approved"));
         }
         if (plan.getMovesList().stream().noneMatch(move -> isStillApplicable(context.view(), plan, move))) {
-            return Decision.refuse(RebalanceErrors.planOutdated(plan));
+            return Decision.refuse(Errors.precondition(
+                    "rebalance plan " + plan.getId()
+                            + " is out of date: all of its shards have changed since it was created",
+                    "Cancel it, and create a new plan."));
         }
         return Decision.put(plan.toBuilder()
                 .setState(RebalancePlanState.REBALANCE_PLAN_STATE_EXECUTING)
@@ -104,14 +109,14 @@ public final class PlanHandlers {
             RebalancePlan plan, RebalancePlanState from, RebalancePlanState to, String action) {
         return plan.getState() == from || plan.getState() == to
                 ? Decision.put(plan.toBuilder().setState(to).build())
-                : Decision.refuse(RebalanceErrors.illegalTransition(plan, action));
+                : Decision.refuse(illegalTransition(plan, action));
     }
 
     static Decision<RebalancePlan> cancel(CommandContext context, RebalancePlan plan) {
         return plan.getState() == RebalancePlanState.REBALANCE_PLAN_STATE_CANCELLED
                 ? Decision.put(plan)
                 : plan.hasEndedAt()
-                        ? Decision.refuse(RebalanceErrors.illegalTransition(plan, "cancelled"))
+                        ? Decision.refuse(illegalTransition(plan, "cancelled"))
                         : Decision.put(withPendingMovesCancelled(context, plan));
     }
 
@@ -143,6 +148,22 @@ public final class PlanHandlers {
         RebalancePlan openPlan = Plans.findOpen(Plans.list(context.view(), namespace));
         return openPlan == null || openPlan.getId().equals(ignoredPlanId)
                 ? null
-                : RebalanceErrors.planStillOpen(namespace, openPlan);
+                : Errors.precondition(
+                        "namespace " + namespace + " already has the unfinished plan " + openPlan.getId(),
+                        "Cancel it, or let it finish. To see whether it must be approved or resumed, run: omnirelay"
+                                + " mesh shards rebalance status "
+                                + namespace);
+    }
+
+    private static ErrorDetail illegalTransition(RebalancePlan plan, String action) {
+        return Errors.precondition(
+                "rebalance plan " + plan.getId() + " is "
+                        + plan.getState()
+                                .name()
+                                .substring("REBALANCE_PLAN_STATE_".length())
+                                .toLowerCase(Locale.ROOT) + " and cannot be " + action,
+                plan.hasEndedAt()
+                        ? "Create a new plan."
+                        : "To see its state, run: omnirelay mesh shards rebalance status " + plan.getNamespace());
     }
 }

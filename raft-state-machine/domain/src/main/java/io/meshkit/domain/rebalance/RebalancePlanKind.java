@@ -7,6 +7,7 @@ import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RegistryRecord;
@@ -56,7 +57,12 @@ public final class RebalancePlanKind extends AbstractRecordKind<RebalancePlan> {
                 && id.length() - dot - 1 <= 19
                 && id.length() > dot + 1
                 && id.chars().skip(dot + 1L).allMatch(c -> c >= '0' && c <= '9');
-        check.that(valid, () -> RebalanceErrors.invalidPlanId(id));
+        check.that(
+                valid,
+                () -> Errors.invalid(
+                        "id",
+                        "invalid plan id " + Check.quote(id),
+                        "Use the form NAMESPACE.NUMBER, such as orders.1042."));
     }
 
     /** Returns the key prefix of the rows of a namespace's plans. */

@@ -6,6 +6,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
@@ -32,7 +33,9 @@ final class RollbackPlanHandler extends RecordHandlerWrapper<RollbackRebalancePl
                         return Decision.refuse(openPlanError);
                     }
                     if (reverseMoves(plan).isEmpty()) {
-                        return Decision.refuse(RebalanceErrors.nothingToRollBack(plan));
+                        return Decision.refuse(Errors.precondition(
+                                "rebalance plan " + plan.getId() + " has moved nothing, so it cannot be rolled back",
+                                plan.hasEndedAt() ? "No action is needed." : "Cancel it instead."));
                     }
                     return Decision.put(plan.hasEndedAt() ? plan : endNow(context, plan));
                 }));

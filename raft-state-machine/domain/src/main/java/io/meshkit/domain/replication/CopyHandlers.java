@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.BackfillRequest;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.Command;
@@ -71,7 +72,7 @@ public final class CopyHandlers {
         for (CopiedRecord copiedRecord : records) {
             check.that(
                     copiedRecord.getRecord().getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
-                    ReplicationErrors::unknownRecordKind);
+                    CopyHandlers::unknownRecordKind);
         }
     }
 
@@ -83,7 +84,11 @@ public final class CopyHandlers {
                 || request.getRecordsCount() == 0
                 || origin.getAfter().getSequence()
                         != regionState.getPosition().getSequence() + request.getRecordsCount()) {
-            return ReplicationErrors.changeOutOfOrder(origin);
+            return Errors.precondition(
+                    "revision " + origin.getRevision() + " of region " + origin.getRegion()
+                            + " is not the next change that this region expects",
+                    "The change was not applied. To check that replication continues, run: omnirelay mesh replication"
+                            + " status");
         }
         ErrorDetail error = copy(context, request.getRecordsList());
         if (error == null) {
@@ -101,7 +106,9 @@ public final class CopyHandlers {
             return beginBackfill(context, request.getBackfillId(), new Topology(request.getBegin()));
         }
         if (!regionState.getBackfillId().equals(request.getBackfillId())) {
-            return ReplicationErrors.backfillSuperseded();
+            return Errors.precondition(
+                    "this full copy of the primary's records was superseded by a newer one",
+                    "No action is needed. The newer copy continues.");
         }
         ErrorDetail error = copy(context, request.getRecordsList());
         // After the last part, become a follower. The base revision is the first one after the backfill; only from
@@ -131,7 +138,9 @@ public final class CopyHandlers {
                 || !source.record()
                         .getId()
                         .equals(Topology.of(context.view()).record().getId())) {
-            return ReplicationErrors.backfillWouldDropChanges();
+            return Errors.precondition(
+                    "a full copy of the primary's records would discard changes that only this region has",
+                    "To save those changes and then copy, run: omnirelay mesh replication rejoin REGION");
         }
         RegionRow.Builder next = toBackfillingState(regionState).setBackfillId(id);
         if (regionState.getRecovering()) {
@@ -169,7 +178,11 @@ public final class CopyHandlers {
             if (!context.region().isRecordReplicated(ref)
                     || context.hasChanged(ref)
                     || (copiedRecord.getDeleted() && before == null)) {
-                return ReplicationErrors.conflictingChange(ref);
+                return Errors.precondition(
+                        "the replicated change of " + ref.kind().name() + " " + ref.name()
+                                + " conflicts with this region's records",
+                        "Compare the regions with 'omnirelay mesh replication verify'. To copy all records again, run:"
+                                + " omnirelay mesh replication rejoin REGION");
             }
             if (copiedRecord.getDeleted()) {
                 context.remove(ref, Objects.requireNonNull(before));
@@ -194,5 +207,12 @@ public final class CopyHandlers {
                     .setGeneration(lease.getGeneration() + 1)
                     .build());
         }
+    }
+
+    private static ErrorDetail unknownRecordKind() {
+        return Errors.invalid(
+                "records",
+                "the source region sent a record of a kind that this version does not support",
+                "Upgrade this region.");
     }
 }

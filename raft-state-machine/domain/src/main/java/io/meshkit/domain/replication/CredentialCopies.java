@@ -18,6 +18,7 @@ import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
@@ -184,7 +185,11 @@ public final class CredentialCopies {
         }
         Replication record = Topology.of(context.view()).record();
         if (!request.getOff() && !BINDING.isReplicatedByDefault(record.getScope())) {
-            return ReplicationErrors.bindingsNotReplicated();
+            return Errors.precondition(
+                    "cannot share credentials: role bindings are not replicated, so a shared credential would have no"
+                            + " rights in other regions",
+                    "Remove the follower regions, and run 'omnirelay mesh replication leave' in every region. Then set"
+                            + " up replication again, with binding included in --kind.");
         }
         // Sharing grants or revokes access, so the operator's policies for those RPCs apply too.
         context.applyPoliciesOf(request.getOff() ? "RevokeAccess" : "GrantAccess");
@@ -195,7 +200,9 @@ public final class CredentialCopies {
     private static @Nullable ErrorDetail copy(CommandContext context, CopyCredentialsRequest request) {
         StoreView view = context.view();
         if (!areShared(view)) {
-            return ReplicationErrors.credentialsNotShared();
+            return Errors.precondition(
+                    "credentials are not shared between regions",
+                    "To share them, run: omnirelay mesh replication share-credentials");
         }
         SharedCredentials newEntries = newEntries(view, request.getCredentials(), context.timeMs());
         for (SharedCredentials.RevokedToken revokedToken : newEntries.getRevokedTokensList()) {
@@ -242,7 +249,9 @@ public final class CredentialCopies {
     /** Removes the next batch of copies. Revocations stay, so that sharing again does not undo them. */
     private static @Nullable ErrorDetail drop(CommandContext context) {
         if (areShared(context.view())) {
-            return ReplicationErrors.credentialsSharedAgain();
+            return Errors.precondition(
+                    "the credentials of other regions were not removed, because sharing was enabled again",
+                    "No action is needed.");
         }
         int droppedCount = drop(context, TOKEN, AccessToken::getIssuedByQuorum)
                 + drop(context, CERTIFICATE, WorkloadCertificate::getIssuedByQuorum);

@@ -4,6 +4,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.AdvanceFailoverRequest;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.ErrorDetail;
@@ -76,7 +77,10 @@ public final class FailoverHandlers {
                 || regionState.getRole() != RegionRole.REGION_ROLE_PRIMARY
                 || !failover.getId().equals(request.getFailoverId())) {
             // The request is outdated: the failover's state has changed since the caller read it.
-            return ReplicationErrors.failoverStepOutdated(request);
+            return Errors.precondition(
+                    "this step of failover " + request.getFailoverId()
+                            + " no longer applies, because the failover's state has changed",
+                    "To see its state, run: omnirelay mesh replication status");
         }
         Failover.Builder next = failover.toBuilder().setStep(request.getStep());
         Replication.Builder record = topology.record().toBuilder();
@@ -148,7 +152,10 @@ public final class FailoverHandlers {
             return RegionStates.notReplicated();
         }
         if (regionState.getRole() == RegionRole.REGION_ROLE_PRIMARY) {
-            return ReplicationErrors.rejoinOfPrimary(regionState);
+            return Errors.precondition(
+                    "region " + regionState.getName() + " cannot rejoin, because it still considers itself the primary",
+                    "If another region was promoted, wait until the two are connected. To check, run: omnirelay mesh"
+                            + " replication status");
         }
         if (regionState.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
             return null;
@@ -156,7 +163,12 @@ public final class FailoverHandlers {
         long lostRecordCount = RegionStates.lostRecords(regionState);
         // The caller must confirm the number of local changes that rejoining discards.
         if (request.getLostRecords() != lostRecordCount) {
-            return ReplicationErrors.lostChangesNotConfirmed(regionState, lostRecordCount, request);
+            return Errors.precondition(
+                    "region " + regionState.getName() + " has " + lostRecordCount
+                            + " changes that the primary lacks, but the request confirms the loss of "
+                            + request.getLostRecords(),
+                    "To save them to a file and then rejoin, run: omnirelay mesh replication rejoin "
+                            + regionState.getName());
         }
         // Enforce the action policies (reason, ticket, approval) that cover this RPC in this region.
         context.applyPoliciesOf("RejoinRegion", regionState.getName());

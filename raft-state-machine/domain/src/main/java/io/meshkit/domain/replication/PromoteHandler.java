@@ -108,7 +108,7 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
         if (failedCheck.isEmpty()) {
             promote(context, topology, request, pauseMs);
         } else if (!request.getOptions().getDryRun()) {
-            return new Reply.Rejected(ReplicationErrors.preflightFailed(request.getRegion(), failedCheck.get()));
+            return new Reply.Rejected(preflightFailed(request.getRegion(), failedCheck.get()));
         }
         return ReplicationCommandHandler.accepted(context, checks);
     }
@@ -123,10 +123,12 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
             return topology.redirectError(row.getName());
         }
         if (topology.region(request.getRegion()).isEmpty()) {
-            return ReplicationErrors.unknownRegion(topology, request.getRegion());
+            return RegionHandlers.unknownRegion(topology, request.getRegion());
         }
         if (request.getForce() && !row.getName().equals(request.getRegion())) {
-            return ReplicationErrors.forcedFromAnotherRegion(row.getName(), request.getRegion());
+            return Errors.precondition(
+                    "a forced promotion must be sent to the region being promoted, but this is region " + row.getName(),
+                    "Send the request to a node of " + request.getRegion() + ".");
         }
         long expectedEpoch = request.getExpectedFailoverEpoch();
         return expectedEpoch == 0 || expectedEpoch == context.failoverEpoch()
@@ -171,5 +173,9 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
                     .setAbortAt(Times.timestamp(context.timeMs() + pauseMs));
             RegionRecords.put(context, record.setFailover(failover));
         }
+    }
+
+    private static ErrorDetail preflightFailed(String region, PreflightCheck check) {
+        return Errors.precondition("region " + region + " cannot be promoted: " + check.getFound(), check.getHint());
     }
 }

@@ -7,6 +7,7 @@ import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.NodeAddress;
 import io.meshkit.v1.Region;
@@ -36,10 +37,21 @@ final class RegionChecks {
                 .text(field + ".name", region.getName(), NAME_MAX)
                 .id(field + ".quorumId", region.getQuorumId())
                 .text(field + ".principal", region.getPrincipal(), DomainLimits.SPIFFE_ID_MAX)
-                .that(region.getPrincipal().startsWith("spiffe://"), () -> ReplicationErrors.noSpiffeId(field, region))
+                .that(
+                        region.getPrincipal().startsWith("spiffe://"),
+                        () -> Errors.invalid(
+                                field + ".principal",
+                                "region " + region.getName()
+                                        + " has no SPIFFE id with which to authenticate to other regions",
+                                "Set replication.certificate, replication.key and replication.ca on each of its"
+                                        + " nodes."))
                 .that(
                         region.getNodesCount() > 0 && isDistinct(region.getNodesList(), NodeAddress::getNode),
-                        () -> ReplicationErrors.invalidNodes(field, region))
+                        () -> Errors.invalid(
+                                field + ".nodes",
+                                "the node list of region " + region.getName()
+                                        + (region.getNodesCount() == 0 ? " is empty" : " contains duplicates"),
+                                "Specify each of the quorum's nodes once."))
                 .each(
                         field + ".nodes",
                         region.getNodesCount(),
@@ -84,7 +96,11 @@ final class RegionChecks {
                                 && record.getMeta().getVersion() > 0
                                 && topology.region(topology.primary()).isPresent()
                                 && isDistinct(record.getRegionsList(), Region::getName),
-                        () -> ReplicationErrors.invalidReplicationRecord(field))
+                        () -> Errors.invalid(
+                                field,
+                                field + " is not a valid description of the regions",
+                                "Call AddRegion in the primary region, and pass the replication record of its response"
+                                        + " unchanged."))
                 .each(field + ".regions", record.getRegionsCount(), i -> {
                     String regionField = field + ".regions[" + i + "]";
                     checkRegion(regionField, record.getRegions(i), check);

@@ -1,10 +1,12 @@
 package io.meshkit.domain.replication;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.PositionTokens;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.ChangeKind;
@@ -79,11 +81,14 @@ public final class RegionHandlers {
         if (context.region().isReplicated()) {
             return row.getName().equals(region.getName()) && row.getScope().equals(request.getScope())
                     ? null
-                    : ReplicationErrors.alreadyReplicated(context);
+                    : alreadyReplicated(context);
         }
         // The stored signing key records the id of its quorum, so hasKey is true only for this quorum's own id.
         if (!PositionTokens.hasKey(context.view(), region.getQuorumId())) {
-            return ReplicationErrors.wrongQuorumId(region);
+            return Errors.invalid(
+                    "region.quorumId",
+                    region.getQuorumId() + " is not the id of this quorum",
+                    "To see the id, run: omnirelay quorum status");
         }
         context.applyPoliciesOf("GrantAccess");
         // Changing the regions grants access and promotes a cluster, so the action policies (required reason, ticket or
@@ -118,7 +123,13 @@ public final class RegionHandlers {
             // A name and a quorum id must either both match an existing region, or both be new.
             if (existingRegion.getName().equals(requestedRegion.getName())
                     != existingRegion.getQuorumId().equals(requestedRegion.getQuorumId())) {
-                return ReplicationErrors.regionExists(existingRegion);
+                return Errors.of(
+                        ErrorCode.ALREADY_EXISTS,
+                        "quorum " + existingRegion.getQuorumId() + " is already registered as region "
+                                + existingRegion.getName(),
+                        "Regions cannot share a name or a quorum. Use a new name and another quorum, or first remove"
+                                + " region "
+                                + existingRegion.getName() + ".");
             }
         }
         continueAbove(context, request.getHighestIssued());
@@ -131,7 +142,10 @@ public final class RegionHandlers {
                         .build());
         // Each region generates ids that equal its number modulo ID_STRIDE, so no number is left once that is reached.
         if (numberedRegion.getNumber() == Topology.ID_STRIDE) {
-            return ReplicationErrors.tooManyRegions(regions.size());
+            return Errors.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the limit of " + regions.size() + " regions has been reached",
+                    "Remove a region first.");
         }
         regions.add(requestedRegion.toBuilder()
                 .setNumber(numberedRegion.getNumber())
@@ -168,10 +182,12 @@ public final class RegionHandlers {
         Topology topology = Topology.of(context.view());
         Optional<Region> region = topology.region(request.getRegion());
         if (region.isEmpty()) {
-            return ReplicationErrors.unknownRegion(topology, request.getRegion());
+            return unknownRegion(topology, request.getRegion());
         }
         if (topology.primary().equals(request.getRegion())) {
-            return ReplicationErrors.removalOfPrimary(request.getRegion());
+            return Errors.precondition(
+                    "region " + request.getRegion() + " is the primary and cannot be removed",
+                    "Promote another region first. If it is the only region, run: omnirelay mesh replication leave");
         }
         RegionRecords.revokeReadAccess(context, region.get());
         RegionRecords.put(
@@ -190,7 +206,10 @@ public final class RegionHandlers {
         }
         Region thisRegion = findOwnRegion(context, record).orElse(null);
         if (thisRegion == null) {
-            return ReplicationErrors.notAdded();
+            return Errors.precondition(
+                    "cannot follow the primary region: this quorum has not been added to its list of regions",
+                    "To add it, run against the primary region: omnirelay mesh replication add REGION --from-context"
+                            + " THIS_QUORUM/client.yaml");
         }
         RegionRow row = context.region().row();
         if (context.region().isReplicated()) {
@@ -205,10 +224,12 @@ public final class RegionHandlers {
                 // deliver it.
                 storeIfNewer(context, record);
             }
-            return isSameMembership ? null : ReplicationErrors.alreadyReplicated(context);
+            return isSameMembership ? null : alreadyReplicated(context);
         }
         if (new Topology(record).primary().equals(thisRegion.getName())) {
-            return ReplicationErrors.wouldFollowItself();
+            return Errors.precondition(
+                    "this quorum cannot follow itself: the request specifies it as the primary region",
+                    "To set it up as a primary, run: omnirelay mesh replication start REGION");
         }
         ErrorDetail error = prepareToFollow(context, record.getScope(), request.getReplace());
         if (error != null) {
@@ -245,16 +266,32 @@ public final class RegionHandlers {
     private static @Nullable ErrorDetail prepareToFollow(
             CommandContext context, ReplicationScope scope, boolean replace) {
         if (context.leaseCount() > 0 && ReplicatedScope.hasLeases(scope)) {
-            return ReplicationErrors.hasLeases(context.leaseCount());
+            return Errors.precondition(
+                    "cannot follow a primary: the joining quorum holds " + context.leaseCount()
+                            + (context.leaseCount() == 1 ? " lease, whose id" : " leases, whose ids")
+                            + " could conflict with those of the primary",
+                    "Stop the applications that use the joining quorum, or point them at the primary. Then wait until"
+                            + " their leases have expired.");
         }
         // Excludes the bootstrap role bindings from replication, and returns false if no administrator would keep
         // access.
         if (!RegionRecords.makeAccessFileBindingsLocal(context, scope)) {
-            return ReplicationErrors.wouldLoseAdministrators();
+            return Errors.precondition(
+                    "cannot follow the primary region: copying its role bindings would replace those of the joining"
+                            + " quorum, whose administrators could all lose access",
+                    "On the joining quorum, first grant mesh.admin in a binding whose id begins with '"
+                            + ReplicatedScope.LOCAL_BINDING + "'. Replication keeps such bindings.");
         }
         try (ReplicatedRecordCursor records =
                 new ReplicatedRecordCursor(context.kinds(), context.view(), scope, Keys.EMPTY, null)) {
-            return replace || !records.next() ? null : ReplicationErrors.wouldReplaceRecords(records.name());
+            return replace || !records.next()
+                    ? null
+                    : Errors.precondition(
+                            "cannot follow the primary region: copying its records would replace those of the joining"
+                                    + " quorum, such as "
+                                    + records.name(),
+                            "To save them, run 'omnirelay mesh export' against the joining quorum. Then retry with"
+                                    + " --replace.");
         }
     }
 
@@ -269,7 +306,10 @@ public final class RegionHandlers {
             context.applyPoliciesOf("PromoteCluster", row.getName());
             FailoverHandlers.takeOver(context, FailoverHandlers.Takeover.FORCED);
         } else if (record.getRegionsCount() > 1) {
-            return ReplicationErrors.hasFollowers(row.getName());
+            return Errors.precondition(
+                    "region " + row.getName()
+                            + " cannot leave replication: it is the primary, and other regions follow it",
+                    "Promote one of them, or remove them all first.");
         }
         detach(context, record);
         return null;
@@ -294,5 +334,26 @@ public final class RegionHandlers {
         return topology.record().getRegionsList().stream()
                 .filter(region -> !region.getName().equals(name))
                 .toList();
+    }
+
+    private static ErrorDetail alreadyReplicated(CommandContext context) {
+        return Errors.precondition(
+                "this quorum is already region " + context.region().row().getName() + ", with "
+                        + Topology.of(context.view()).primary() + " as its primary",
+                "A quorum can belong to only one group of regions, and its name and what it replicates are fixed. To"
+                        + " leave the group, run against region "
+                        + context.region().row().getName() + ": omnirelay mesh replication leave");
+    }
+
+    static ErrorDetail unknownRegion(Topology topology, String name) {
+        return Errors.of(
+                ErrorCode.NOT_FOUND,
+                "there is no region " + name,
+                "Use one of: "
+                        + String.join(
+                                ", ",
+                                topology.record().getRegionsList().stream()
+                                        .map(Region::getName)
+                                        .toList()) + ".");
     }
 }

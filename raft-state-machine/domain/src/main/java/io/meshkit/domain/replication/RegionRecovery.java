@@ -12,6 +12,7 @@ import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.storage.StoreView;
@@ -48,7 +49,12 @@ public final class RegionRecovery {
                 .findFirst()
                 .orElse(null);
         if (region == null || record.getRegionsCount() == 1) {
-            return ReplicationErrors.noPrimaryInSource();
+            return Errors.precondition(
+                    "cannot recover with --rejoin: the backup or data directory dates from when this quorum was not"
+                            + " replicating with other regions, so it has no primary to follow",
+                    "Recover from data that was saved while replication was set up. Alternatively, recover with"
+                            + " --leave-replication, and then run against the primary region: omnirelay mesh"
+                            + " replication add REGION --from-context FILE --replace");
         }
         context.region()
                 .row(RegionHandlers.newRegionRow(region, record.getScope())

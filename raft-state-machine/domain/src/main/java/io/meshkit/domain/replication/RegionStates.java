@@ -15,6 +15,7 @@ import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
@@ -74,7 +75,9 @@ public final class RegionStates {
     }
 
     public static ErrorDetail notReplicated() {
-        return ReplicationErrors.notReplicated();
+        return Errors.precondition(
+                "cross-region replication is not set up on this quorum",
+                "To set it up with this quorum as the primary, run: omnirelay mesh replication start REGION");
     }
 
     /**

@@ -8,10 +8,12 @@ import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.HashReplicatedRecordsRequest;
 import io.meshkit.v1.HashReplicatedRecordsResponse;
 import io.meshkit.v1.ListLostChangesRequest;
@@ -70,7 +72,7 @@ public final class ReplicationQueries {
                                         request.getFromKey().toByteArray(),
                                         request.getToKey().toByteArray())
                                 < 0,
-                ReplicationErrors::invalidKeyRange);
+                ReplicationQueries::invalidKeyRange);
         // Finds the first local revision after the requested position (0 if it is not retained), to hash the state just
         // before that revision.
         long resumeRevision = check.isClean() ? RegionStates.resumeRevision(view, request.getPosition()) : 0;
@@ -82,8 +84,12 @@ public final class ReplicationQueries {
         RegionRow region = RegionStates.row(view);
         return new QueryResult.Refused(
                 region.getRole() == RegionRole.REGION_ROLE_INVALIDATED
-                        ? ReplicationErrors.comparisonOfInvalidated(region.getName())
-                        : ReplicationErrors.positionUnavailable(request));
+                        ? Errors.precondition(
+                                "cannot compare the regions: " + region.getName()
+                                        + " is invalidated, and does not follow the primary",
+                                "To save its lost changes and follow again, run: omnirelay mesh replication rejoin "
+                                        + region.getName())
+                        : positionUnavailable(request));
     }
 
     private static HashReplicatedRecordsResponse hash(
@@ -122,5 +128,17 @@ public final class ReplicationQueries {
             }
         }
         return to;
+    }
+
+    private static ErrorDetail invalidKeyRange() {
+        return Errors.invalid(
+                "toKey", "toKey must be greater than fromKey", "Use the nextKey values of earlier responses.");
+    }
+
+    private static ErrorDetail positionUnavailable(HashReplicatedRecordsRequest request) {
+        return Errors.precondition(
+                "cannot compare the regions: this region has not received replicated change "
+                        + request.getPosition().getSequence() + ", or no longer has its records as of that change",
+                "Compare the regions again after they have caught up with each other.");
     }
 }

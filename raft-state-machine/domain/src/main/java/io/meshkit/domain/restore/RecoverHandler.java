@@ -21,6 +21,7 @@ import io.meshkit.domain.replication.RegionRecovery;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.domain.workers.WorkerKind;
 import io.meshkit.storage.Cursor;
@@ -62,7 +63,7 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
 
     @Override
     public void check(RecoverRequest request, Check check) {
-        check.that(request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET, RestoreErrors::recoveryStepMissing);
+        check.that(request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET, RecoverHandler::recoveryStepMissing);
         // Rejects records of a kind that this version does not know.
         RestoreHandler.checkKnown(request.getLoad().getRecordsList(), check);
     }
@@ -159,11 +160,12 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
     private static @Nullable ErrorDetail checkCanStandAlone(
             CommandContext context, Replication replication, boolean mayLeaveReplication) {
         if (context.region().row().getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
-            return RestoreErrors.incompleteCopy();
+            return Errors.precondition(
+                    "cannot recover from this data alone: its records are incomplete, because the region had not"
+                            + " finished copying them from the primary region",
+                    "Recover with --rejoin to copy them again, or recover from a backup.");
         }
-        return replication.getRegionsCount() <= 1 || mayLeaveReplication
-                ? null
-                : RestoreErrors.otherRegionsExist(replication);
+        return replication.getRegionsCount() <= 1 || mayLeaveReplication ? null : otherRegionsExist(replication);
     }
 
     private static void removeLeadersAndWorkers(CommandContext context, boolean skipWait) {
@@ -186,5 +188,18 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
         if (skipWait) {
             LeasePauses.clear(context);
         }
+    }
+
+    private static ErrorDetail recoveryStepMissing() {
+        return Errors.invalid("begin", "the recovery request has no step", "Set one of load, begin or shardsAfter.");
+    }
+
+    private static ErrorDetail otherRegionsExist(Replication replication) {
+        return Errors.precondition(
+                "cannot recover from this data alone: the quorum is one of " + replication.getRegionsCount()
+                        + " regions, and another may have newer records or be the primary by now",
+                "If this region was the primary, promote another one. Then recover with --rejoin, which copies the"
+                        + " primary's records. If all other regions are lost, use --leave-replication, which creates an"
+                        + " independent quorum.");
     }
 }

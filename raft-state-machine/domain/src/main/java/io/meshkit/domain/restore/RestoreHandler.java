@@ -66,7 +66,7 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         check.required("restoreId", request.getRestoreId(), "Choose an id, and use it in every step of the restore.")
                 .text("restoreId", request.getRestoreId(), ID_BYTES_MAX)
                 .text("begin.command", request.getBegin().getCommand(), COMMAND_BYTES_MAX)
-                .that(request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET, RestoreErrors::restoreStepMissing)
+                .that(request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET, RestoreHandler::restoreStepMissing)
                 .that(
                         request.getBegin().getRevision() >= 0,
                         () -> Errors.negative(
@@ -78,7 +78,7 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         for (RegistryRecord record : records) {
             check.that(
                     record.getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
-                    RestoreErrors::unknownRecordKind);
+                    RestoreHandler::unknownRecordKind);
         }
     }
 
@@ -148,7 +148,12 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
     private static @Nullable ErrorDetail checkCanBegin(CommandContext context, RestoreBegin begin) {
         RegionContext region = context.region();
         if (region.isReplicated() && !begin.hasCounters()) {
-            return RestoreErrors.restoreNotReplicated(region.row().getName());
+            return Errors.precondition(
+                    "cannot restore the backup: this quorum is region "
+                            + region.row().getName() + ", and the restore would not be replicated to the other regions",
+                    "To replicate a restore, upgrade the CLI and all regions, and finalize the upgrade. Otherwise,"
+                            + " remove the follower regions, run 'omnirelay mesh replication leave' in every region,"
+                            + " restore, and set up replication again.");
         }
         ErrorDetail notPrimaryError = region.isReplicated() ? region.checkMayWrite() : null;
         if (notPrimaryError != null) {
@@ -158,7 +163,11 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         if (existingRecordCount > 0
                 && !begin.getReplace()
                 && context.restoration().restoreProgress() == null) {
-            return RestoreErrors.registryNotEmpty(existingRecordCount);
+            return Errors.precondition(
+                    "the registry is not empty: it holds " + existingRecordCount
+                            + (existingRecordCount == 1 ? " record" : " records"),
+                    "Restore into a new quorum. To replace the existing records instead, repeat the restore with"
+                            + " --replace.");
         }
         return context.featureLevel() < FeatureLevel.RECOVERY
                 ? null
@@ -262,11 +271,20 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
     /** Returns an error unless this restore is running and exactly {@code parts} parts have arrived. */
     private static @Nullable ErrorDetail checkSequence(@Nullable RestoreRow runningRestore, String id, long parts) {
         if (runningRestore == null || !runningRestore.getId().equals(id)) {
-            return RestoreErrors.restoreNotRunning(runningRestore);
+            return Errors.precondition(
+                    runningRestore == null
+                            ? "no restore is running"
+                            : "this restore was superseded by another restore, " + runningRestore.getId(),
+                    runningRestore == null
+                            ? "Start the restore again."
+                            : "Let the other restore finish. Starting this one again would interrupt it.");
         }
         return runningRestore.getParts() == parts
                 ? null
-                : RestoreErrors.partOutOfOrder(runningRestore.getParts(), parts);
+                : Errors.precondition(
+                        "cannot continue the restore: the registry has received " + runningRestore.getParts()
+                                + " parts of the backup, but the client reports having sent " + parts,
+                        "Start the restore again.");
     }
 
     private static Reply rejected(@Nullable ErrorDetail error) {
@@ -289,5 +307,16 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
                 .setWaitMs(waitMs)
                 .setAccessSkipped(runningRestore != null && runningRestore.getSkipsAccess());
         return Reply.Accepted.atCurrentRevision(response, context);
+    }
+
+    private static ErrorDetail restoreStepMissing() {
+        return Errors.invalid("begin", "the restore request has no step", "Set one of begin, part or finish.");
+    }
+
+    private static ErrorDetail unknownRecordKind() {
+        return Errors.invalid(
+                "part.records",
+                "the backup contains a record of a kind that this version does not support",
+                "Upgrade the quorum to the version that created the backup.");
     }
 }

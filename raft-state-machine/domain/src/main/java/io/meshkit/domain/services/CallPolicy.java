@@ -3,6 +3,7 @@ package io.meshkit.domain.services;
 import com.google.protobuf.Duration;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceTls;
 import java.util.List;
@@ -89,13 +90,13 @@ public final class CallPolicy {
     }
 
     static void check(Service service, Check check) {
-        check.that(!service.hasTimeout() || isValidTimeout(service.getTimeout()), ServiceErrors::invalidTimeout)
+        check.that(!service.hasTimeout() || isValidTimeout(service.getTimeout()), CallPolicy::invalidTimeout)
                 .that(
                         service.getRetries() >= 0 && service.getRetries() <= RETRIES_MAX,
                         () -> Errors.outOfRange("service.retries", service.getRetries(), 0, RETRIES_MAX))
                 .that(
                         service.getRetryOnCount() == 0 || service.getRetries() > 0,
-                        () -> ServiceErrors.retriesDisabled("service.retryOn"))
+                        () -> retriesDisabled("service.retryOn"))
                 .each(
                         "service.retryOn",
                         service.getRetryOnCount(),
@@ -108,8 +109,8 @@ public final class CallPolicy {
                                         RETRY_CONDITIONS)))
                 .that(
                         !service.getTransport().equals("tcp") || !(service.hasTimeout() || service.getRetries() > 0),
-                        ServiceErrors::callPolicyForTcp)
-                .that(!service.getTransport().equals("http") || !service.hasTls(), ServiceErrors::tlsForHttp);
+                        CallPolicy::callPolicyForTcp)
+                .that(!service.getTransport().equals("http") || !service.hasTls(), CallPolicy::tlsForHttp);
         checkTls(service.getTls(), check);
         checkLimits(service, check);
         checkHostHeader(service, check);
@@ -118,7 +119,7 @@ public final class CallPolicy {
     private static void checkLimits(Service service, Check check) {
         check.that(
                         !service.hasConnectTimeout() || isValidTimeout(service.getConnectTimeout()),
-                        ServiceErrors::invalidConnectTimeout)
+                        CallPolicy::invalidConnectTimeout)
                 .that(
                         service.getMaxConcurrentCalls() >= 0,
                         () -> Errors.negative("service.maxConcurrentCalls", service.getMaxConcurrentCalls()))
@@ -127,13 +128,18 @@ public final class CallPolicy {
                         () -> Errors.negative("service.maxConcurrentRetries", service.getMaxConcurrentRetries()))
                 .that(
                         service.getMaxConcurrentRetries() == 0 || service.getRetries() > 0,
-                        () -> ServiceErrors.retriesDisabled("service.maxConcurrentRetries"));
+                        () -> retriesDisabled("service.maxConcurrentRetries"));
     }
 
     private static void checkHostHeader(Service service, Check check) {
         String host = service.getHostHeader();
-        check.that(host.isEmpty() || HOST_HEADER.matcher(host).matches(), () -> ServiceErrors.invalidHostHeader(host))
-                .that(host.isEmpty() || !service.getTransport().equals("tcp"), ServiceErrors::hostHeaderForTcp);
+        check.that(
+                        host.isEmpty() || HOST_HEADER.matcher(host).matches(),
+                        () -> Errors.invalid(
+                                "service.hostHeader",
+                                "invalid Host header " + Check.quote(host),
+                                "Specify a host name with an optional port, such as api.example.org:8443."))
+                .that(host.isEmpty() || !service.getTransport().equals("tcp"), CallPolicy::hostHeaderForTcp);
     }
 
     private static boolean isValidTimeout(Duration timeout) {
@@ -149,24 +155,78 @@ public final class CallPolicy {
         check.that(
                         tls.getServerName().isEmpty()
                                 || HOST_NAME.matcher(tls.getServerName()).matches(),
-                        () -> ServiceErrors.invalidServerName(tls))
+                        () -> Errors.invalid(
+                                "service.tls.serverName",
+                                "invalid TLS server name " + Check.quote(tls.getServerName()),
+                                "Specify a host name, such as orders.example.org."))
                 .texts("service.tls.subjectAltNames", tls.getSubjectAltNamesList())
                 .each(
                         "service.tls.subjectAltNames",
                         tls.getSubjectAltNamesCount(),
                         i -> check.that(
                                 ALT_NAME.matcher(tls.getSubjectAltNames(i)).matches(),
-                                () -> ServiceErrors.invalidSubjectAltName(
-                                        "service.tls.subjectAltNames[" + i + "]", tls.getSubjectAltNames(i))))
+                                () -> Errors.invalid(
+                                        "service.tls.subjectAltNames[" + i + "]",
+                                        "invalid subject alternative name " + Check.quote(tls.getSubjectAltNames(i)),
+                                        "Specify a DNS name such as orders.example.org, or a URI such as a"
+                                                + " SPIFFE ID.")))
                 .text("service.tls.caFile", tls.getCaFile())
                 .that(
                         tls.getCaFile().isEmpty()
                                 || ABSOLUTE_PATH.matcher(tls.getCaFile()).matches(),
-                        () -> ServiceErrors.relativeCaFile(tls))
+                        () -> Errors.invalid(
+                                "service.tls.caFile",
+                                "the CA file " + Check.quote(tls.getCaFile()) + " is not an absolute path",
+                                "Specify a path such as /etc/ssl/certs/ca-certificates.crt, or omit it to use the"
+                                        + " registry's CA."))
                 .that(
                         tls.getCaFile().isEmpty()
                                 || !tls.getServerName().isEmpty()
                                 || tls.getSubjectAltNamesCount() > 0,
-                        ServiceErrors::caFileWithoutName);
+                        CallPolicy::caFileWithoutName);
+    }
+
+    private static ErrorDetail invalidTimeout() {
+        return Errors.invalid(
+                "service.timeout", "the timeout is out of range", "Specify 1 ms to 1 day, or omit it for no limit.");
+    }
+
+    private static ErrorDetail retriesDisabled(String field) {
+        return Errors.invalid(
+                field,
+                field + " is set, but the service has no retries",
+                "Set retries to a value from 1 to " + RETRIES_MAX + ".");
+    }
+
+    private static ErrorDetail callPolicyForTcp() {
+        return Errors.invalid(
+                "service.transport",
+                "a tcp service does not support call timeouts or retries",
+                "Omit the timeout and the retries.");
+    }
+
+    private static ErrorDetail tlsForHttp() {
+        return Errors.invalid(
+                "service.tls",
+                "TLS settings cannot be used with the transport http",
+                "Use the transport https, or omit the TLS settings.");
+    }
+
+    private static ErrorDetail invalidConnectTimeout() {
+        return Errors.invalid(
+                "service.connectTimeout",
+                "the connect timeout is out of range",
+                "Specify 1 ms to 1 day, or omit it for the default.");
+    }
+
+    private static ErrorDetail hostHeaderForTcp() {
+        return Errors.invalid("service.hostHeader", "a tcp service has no Host header", "Omit the Host header.");
+    }
+
+    private static ErrorDetail caFileWithoutName() {
+        return Errors.invalid(
+                "service.tls.serverName",
+                "a CA file is set without a name to verify, so any certificate from its CAs would be accepted",
+                "Set serverName or subjectAltNames.");
     }
 }

@@ -66,16 +66,29 @@ public final class ServiceHandlers {
                         service.getRolesCount() == 0
                                 || (service.getRole().isEmpty()
                                         && !service.getLabelSelector().isBlank()),
-                        () -> ServiceErrors.invalidRoles(service))
+                        () -> Errors.invalid(
+                                "service.roles",
+                                service.getRole().isEmpty()
+                                        ? "a service with a list of roles requires a label selector"
+                                        : "a service cannot have both a list of roles and a single role",
+                                "Specify either roles with a label selector, or a single role."))
                 .that(
                         !service.getAnyRole() || ServiceRules.roles(service).isEmpty(),
-                        () -> ServiceErrors.invalidAnyRole(service))
+                        () -> Errors.invalid(
+                                "service.anyRole",
+                                service.getLabelSelector().isBlank()
+                                        ? "a service that accepts peers of any role requires a label selector"
+                                        : "a service that accepts peers of any role cannot specify a role",
+                                "Omit anyRole, or specify only a label selector."))
                 .text("service.description", service.getDescription())
                 .optionalId("service.shardNamespace", service.getShardNamespace())
                 .knownOrUnset("service.locality", service.getLocality())
                 .that(
                         service.getTransport().isEmpty() || ServiceSelector.TRANSPORTS.contains(service.getTransport()),
-                        () -> ServiceErrors.unsupportedTransport(service))
+                        () -> Errors.invalid(
+                                "service.transport",
+                                "a service cannot have the transport " + Check.quote(service.getTransport()),
+                                "Use grpc, http2, http, https or tcp, or omit the transport."))
                 .that(
                         service.getPort() >= 0 && service.getPort() <= PORT_MAX,
                         () -> Errors.outOfRangeOrUnset("service.port", service.getPort(), PORT_MAX))
@@ -86,7 +99,7 @@ public final class ServiceHandlers {
                 .that(
                         service.getSubsetsCount() == 0
                                 || service.getSubsetsList().stream().anyMatch(subset -> subset.getWeight() > 0),
-                        ServiceErrors::noWeightedSubset);
+                        ServiceHandlers::noWeightedSubset);
         CallPolicy.check(service, check);
     }
 
@@ -99,5 +112,12 @@ public final class ServiceHandlers {
                         subset.getWeight() >= 0 && subset.getWeight() <= DomainLimits.SUBSET_WEIGHT_MAX,
                         () -> Errors.outOfRange(
                                 field + ".weight", subset.getWeight(), 0, DomainLimits.SUBSET_WEIGHT_MAX));
+    }
+
+    private static ErrorDetail noWeightedSubset() {
+        return Errors.invalid(
+                "service.subsets",
+                "no subset of the service has a weight, so none would receive traffic",
+                "Give at least one subset a weight above 0.");
     }
 }

@@ -3,12 +3,14 @@ package io.meshkit.domain.services;
 import static io.meshkit.domain.peers.PeerKind.PEER;
 import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.records.DnsSpellings;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.Binding;
@@ -55,19 +57,37 @@ final class ServiceIsolation {
         // The checkAccess methods return an error, or null if access is allowed.
         boolean hasLimitedPermissions = context.authority().checkAccessToAllRecords(request, context.timeMs()) != null;
         if (hasLimitedPermissions && !mayAddRoles(current)) {
-            return ServiceErrors.roleNotCovered(context.principal());
+            return Errors.of(
+                    ErrorCode.FORBIDDEN,
+                    context.principal()
+                            + " may not add these peer roles to the service: each role requires permission to write the"
+                            + " service of the same name",
+                    "Select only peer roles that your bindings allow, or have an administrator with an unrestricted"
+                            + " binding change the service.");
         }
         if (hasLimitedPermissions && current == null && !mayTakeName()) {
-            return ServiceErrors.nameNotCovered(context.principal());
+            return Errors.of(
+                    ErrorCode.FORBIDDEN,
+                    context.principal()
+                            + " may not create the service: that requires permission for any peers whose role has the"
+                            + " same name, because the service would take over their traffic",
+                    "Choose another name, or have an administrator with an unrestricted binding create the service.");
         }
         if (current == null && DnsNames.resolveRecord(context.view(), service.getName()) != null) {
-            return ServiceErrors.nameDiffersOnlyInCase(service);
+            return Errors.precondition(
+                    "the name of another service record differs from " + service.getName() + " only in case",
+                    "Choose another name, because DNS and Envoy ignore case.");
         }
         // An "open" service selects peers of any role, without the explicit anyRole confirmation.
         if (ServiceRules.isOpen(service)
                 && (current == null || !ServiceRules.isOpen(current))
                 && anyBindingLimitsPeerRoles()) {
-            return ServiceErrors.anyRoleNotConfirmed();
+            return Errors.invalid(
+                    "service.role",
+                    "the service selects peers only by their labels, so a peer of any role could take its traffic by"
+                            + " registering with those labels",
+                    "Specify the role of its peers (--role), or confirm that any peer may join (--any-role, or"
+                            + " anyRole).");
         }
         return null;
     }

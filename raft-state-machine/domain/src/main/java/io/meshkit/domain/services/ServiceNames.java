@@ -1,9 +1,11 @@
 package io.meshkit.domain.services;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.records.DnsSpellings;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.ErrorDetail;
 import java.util.regex.Pattern;
@@ -23,11 +25,23 @@ public final class ServiceNames {
     }
 
     static void checkRecord(String field, String name, Check check) {
-        check.id(field, name).that(ServiceRules.fitsXds(name), () -> ServiceErrors.reservedName(field, name));
+        check.id(field, name)
+                .that(
+                        ServiceRules.fitsXds(name),
+                        () -> Errors.invalid(
+                                field,
+                                "the name " + Check.quote(name) + " is reserved by Envoy's discovery protocol (xDS)",
+                                "Choose another name."));
     }
 
     static void checkSubset(String field, String name, Check check) {
-        check.that(LABEL.matcher(name).matches(), () -> ServiceErrors.invalidSubsetName(field, name));
+        check.that(
+                LABEL.matcher(name).matches(),
+                () -> Errors.invalid(
+                        field,
+                        "the subset name " + Check.quote(name) + " is not a valid DNS label",
+                        "Use 1 to 63 lower-case letters, digits or hyphens, starting and ending with a letter or"
+                                + " digit."));
     }
 
     /** Returns the feature level at which all members accept the service's name in the command. */
@@ -45,6 +59,10 @@ public final class ServiceNames {
     }
 
     public static ErrorDetail notFound(String name) {
-        return ServiceErrors.notFound(name);
+        return Errors.of(
+                ErrorCode.NOT_FOUND,
+                "there is no service or peer role named " + Check.quote(name),
+                "Check the name, or register an instance. To list the services, run this with unrestricted read access:"
+                        + " omnirelay mesh services status");
     }
 }

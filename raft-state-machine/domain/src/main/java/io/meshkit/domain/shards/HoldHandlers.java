@@ -141,7 +141,7 @@ public final class HoldHandlers {
 
     private static void check(ClaimRequest claimRequest, Check check, Runnable ownChecks) {
         WorkerHandlers.check(claimRequest.namespace(), claimRequest.nodeId(), claimRequest.leaseId(), check);
-        check.that(claimRequest.leaseId() > 0, ShardErrors::leaseMissing);
+        check.that(claimRequest.leaseId() > 0, HoldHandlers::leaseMissing);
         ownChecks.run();
         ShardReports.check(claimRequest.reports(), check);
         check.atMost(DomainLimits.SHARDS_PER_COMMAND_MAX, claimRequest.shards().size(), "shards", "elements");
@@ -277,5 +277,10 @@ public final class HoldHandlers {
 
     private static ShardClaimOutcome.Builder outcome(ShardClaim claim, ShardClaimOutcome.Kind kind) {
         return ShardClaimOutcome.newBuilder().setShardId(claim.getShardId()).setKind(kind);
+    }
+
+    private static ErrorDetail leaseMissing() {
+        return Errors.invalid(
+                "leaseId", "the worker's lease id is missing", "Pass the lease id from the worker's registration.");
     }
 }

@@ -1,6 +1,8 @@
 package io.meshkit.domain.shards;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.Pages;
 import io.meshkit.domain.query.QueryHandler;
@@ -45,7 +47,12 @@ public final class ShardDiffs {
         long to = request.getToVersion() == 0 ? state.getRevision() : request.getToVersion();
         check.that(from >= 0, () -> Errors.negative("fromVersion", from))
                 .that(to >= 0, () -> Errors.negative("toVersion", to))
-                .that(to <= state.getRevision(), () -> ShardErrors.futureRevision(to, state))
+                .that(
+                        to <= state.getRevision(),
+                        () -> Errors.invalid(
+                                "toVersion",
+                                "toVersion " + to + " is newer than the registry's revision " + state.getRevision(),
+                                "Specify an existing revision, or 0 for the newest."))
                 .that(from <= to, () -> Errors.reversedRevisions("fromVersion", from, to));
         Predicate<Shard> filter = ShardQueries.filter(filterOf(request), check);
         if (!check.isClean()) {
@@ -53,7 +60,13 @@ public final class ShardDiffs {
         }
         long oldestRevision = StateRows.oldestWatchableRevision(state);
         if (from > 0 && from + 1 < oldestRevision) {
-            return new QueryResult.Refused(ShardErrors.changesCompacted(from, state, oldestRevision));
+            return new QueryResult.Refused(RegistryException.detail(
+                            ErrorCode.COMPACTED,
+                            "some changes after revision " + from + " have been compacted",
+                            "List the shards, and request the changes since that list's revision.")
+                    .setCurrentRevision(state.getRevision())
+                    .setLowWatermarkRevision(oldestRevision)
+                    .build());
         }
         // The journal rows of the revisions (from, to], in ascending order.
         Range range = new Range(Tables.JOURNAL, RowKeys.journal(from + 1), RowKeys.journal(to + 1), false);

@@ -4,6 +4,7 @@ import static io.meshkit.domain.peers.PeerKind.PEER;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
@@ -179,7 +180,10 @@ public final class ShardHandlers {
     /** Rejects deleting a held shard, which could be recreated and claimed while its holder still works on it. */
     private static Decision<Shard> delete(CommandContext context, DeleteShardRequest request, Shard current) {
         return ShardHolders.isHeld(context.view(), current)
-                ? Decision.refuse(ShardErrors.stillHeld(current))
+                ? Decision.refuse(Errors.precondition(
+                        "cannot delete shard " + current.getNamespace() + "/" + current.getShardId()
+                                + ": it is held by " + current.getHolder().getNodeId(),
+                        "Set its status to DISABLED, and delete it after the worker has released it."))
                 : Decision.remove();
     }
 
@@ -212,26 +216,44 @@ public final class ShardHandlers {
         }
         Peer peer = PEER.get(context.view(), PEER.ref(id));
         ErrorDetail error = checkEligible(field, id, peer, context.featureLevel());
-        return error == null || context.canRead(PEER.ref(id), peer) ? error : ShardErrors.peerNotEligible(field, id);
+        return error == null || context.canRead(PEER.ref(id), peer)
+                ? error
+                : Errors.ofField(
+                        ErrorCode.PRECONDITION_FAILED,
+                        field,
+                        "peer " + id + " cannot take the shard",
+                        "Specify a registered peer that is ACTIVE and has not left. The exact reason is shown only to"
+                                + " callers that may read the peer.");
     }
 
     private static @Nullable ErrorDetail checkEligible(String field, String id, @Nullable Peer peer, int featureLevel) {
         if (peer == null) {
-            return ShardErrors.peerNotFound(field, id);
+            return peerNotFound(field, id);
         }
         if (peer.getStatus() == PeerStatus.PEER_STATUS_LEFT && featureLevel >= FeatureLevel.OWNERSHIP) {
-            return ShardErrors.peerLeft(id);
+            return Errors.precondition(
+                    "peer " + id + " has left and cannot receive shards",
+                    "Assign the shard to a peer that is ALIVE, or register this one again.");
         }
         if (peer.getQuarantined()) {
-            return ShardErrors.peerQuarantined(id);
+            return Errors.precondition(
+                    "peer " + id + " is quarantined and cannot receive shards",
+                    "Assign the shard to an ACTIVE peer, or unquarantine this one.");
         }
         if (peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_ACTIVE) {
-            return ShardErrors.peerNotActive(peer);
+            return Errors.precondition(
+                    "peer " + peer.getId() + " cannot receive shards: it is "
+                            + peer.getAdminState().name().replace("PEER_ADMIN_STATE_", ""),
+                    "Assign the shard to an ACTIVE peer, or uncordon or resume this one.");
         }
         return null;
     }
 
     private static @Nullable ErrorDetail checkPeerExists(CommandContext context, String field, String id) {
-        return id.isEmpty() || PEER.exists(context.view(), PEER.ref(id)) ? null : ShardErrors.peerNotFound(field, id);
+        return id.isEmpty() || PEER.exists(context.view(), PEER.ref(id)) ? null : peerNotFound(field, id);
+    }
+
+    private static ErrorDetail peerNotFound(String field, String id) {
+        return Errors.missingReference(field, "peer", id, "Register the peer first.");
     }
 }

@@ -3,10 +3,12 @@ package io.meshkit.domain.shards;
 import static io.meshkit.domain.shards.ShardKind.SHARD;
 import static io.meshkit.domain.workers.WorkerKind.WORKER;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.departures.WorkerDepartures;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeaseRows;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
@@ -107,8 +109,27 @@ public final class ShardHolders {
         Shard shard = SHARD.get(view, SHARD.ref(name));
         ShardHolder holder = shard == null ? ShardHolder.getDefaultInstance() : shard.getHolder();
         if (shard == null || holder.getEpoch() != options.getFencingToken()) {
-            return ShardErrors.staleEpoch(options, shard);
+            return Errors.ofField(
+                    ErrorCode.STALE_FENCING_TOKEN,
+                    "options.fencingToken",
+                    "fencing token " + options.getFencingToken() + " is not valid: shard " + options.getFencingShard()
+                            + " " + describeHolder(shard),
+                    "Stop working on the shard, because this worker no longer holds it.");
         }
-        return isHeld(view, shard) ? null : ShardErrors.holderLeaseExpired(holder, name);
+        return isHeld(view, shard)
+                ? null
+                : Errors.ofField(
+                        ErrorCode.LEASE_EXPIRED,
+                        "options.fencingToken",
+                        "the lease under which " + holder.getNodeId() + " held shard " + name + " has ended",
+                        "Stop working on the shard, and claim it again.");
+    }
+
+    private static String describeHolder(@Nullable Shard shard) {
+        if (shard == null) {
+            return "does not exist";
+        }
+        long epoch = shard.getHolder().getEpoch();
+        return epoch == 0 ? "is not held by any worker" : "is now held with fencing token " + epoch;
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.domain.shards;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
@@ -15,6 +16,7 @@ import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
@@ -230,7 +232,7 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
             return null;
         }
         long shards = NamespaceCounts.shards(context.view(), namespace);
-        return shards < quota.getShardsMax() ? null : ShardErrors.quotaReached(namespace, shards, quota);
+        return shards < quota.getShardsMax() ? null : quotaReached(namespace, shards, quota);
     }
 
     @Override
@@ -291,5 +293,15 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
         for (byte[] key : historyKeys.subList(0, Math.max(0, historyKeys.size() - 1))) {
             overlay.delete(Tables.HISTORY, key);
         }
+    }
+
+    private static ErrorDetail quotaReached(String namespace, long shards, NamespaceQuota quota) {
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "namespace " + namespace + " has " + shards + (shards == 1 ? " shard; " : " shards; ")
+                        + (quota.getNamespace().equals(namespace) ? "its" : "the default") + " quota is "
+                        + quota.getShardsMax(),
+                "Delete shards that are no longer needed, or have an administrator run: omnirelay mesh quotas put "
+                        + namespace + " --shards-max N");
     }
 }

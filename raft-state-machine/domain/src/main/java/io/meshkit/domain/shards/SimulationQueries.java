@@ -1,5 +1,6 @@
 package io.meshkit.domain.shards;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.placement.Candidate;
 import io.meshkit.domain.placement.PlacementLabels;
@@ -17,6 +18,7 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.Shard;
@@ -58,7 +60,7 @@ public final class SimulationQueries {
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        check.that(!candidates.isEmpty(), ShardErrors::noPeersToSimulate);
+        check.that(!candidates.isEmpty(), SimulationQueries::noPeersToSimulate);
         // Limit the points on the consistent-hash ring. Nodes in the request are always checked, but registered peers
         // only if the ring strategy is used.
         if (request.getNodesCount() > 0 || strategyId.equals(PlacementStrategies.RING)) {
@@ -73,10 +75,20 @@ public final class SimulationQueries {
         }
         List<SimulatedAssignment> shards = readShards(view, request.getNamespace(), memory);
         if (shards.size() > DomainLimits.SIMULATION_SHARDS_MAX) {
-            return new QueryResult.Refused(ShardErrors.tooManyShardsToSimulate(request));
+            return new QueryResult.Refused(Errors.ofField(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "namespace",
+                    "namespace " + request.getNamespace() + " has more than " + DomainLimits.SIMULATION_SHARDS_MAX
+                            + " shards, the limit for a simulation",
+                    "Simulate a smaller namespace."));
         }
         if ((long) shards.size() * candidates.size() > DomainLimits.SIMULATION_PAIRS_MAX) {
-            return new QueryResult.Refused(ShardErrors.simulationTooLarge(shards.size(), candidates.size()));
+            return new QueryResult.Refused(Errors.ofField(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "nodes",
+                    "simulating " + shards.size() + " shards on " + candidates.size() + " peers exceeds the limit of "
+                            + DomainLimits.SIMULATION_PAIRS_MAX + " combinations",
+                    "Specify fewer peers."));
         }
         return new QueryResult.Answered(
                 new Simulation(strategy.orElseThrow(), candidates, request.getNamespace(), shards)
@@ -137,5 +149,12 @@ public final class SimulationQueries {
             }
         }
         return shards;
+    }
+
+    private static ErrorDetail noPeersToSimulate() {
+        return Errors.invalid(
+                "nodes",
+                "there is no active peer to place the shards on",
+                "Register a peer, or specify the peer ids to simulate.");
     }
 }

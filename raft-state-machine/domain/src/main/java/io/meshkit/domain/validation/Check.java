@@ -1,8 +1,11 @@
 package io.meshkit.domain.validation;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.ProtocolMessageEnum;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
@@ -13,6 +16,7 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +36,8 @@ public final class Check {
             Pattern.compile("(?:\\[[0-9A-Fa-f:.]{2,45}]|[A-Za-z0-9._-]{1,253}):([0-9]{1,5})");
     private static final int PORT_MAX = 65_535;
     static final String LABEL_KEY_RESERVED = ",=!()";
+    private static final String ID_HINT =
+            "Use 1 to 128 letters, digits, dots, underscores or hyphens, starting with a letter or digit.";
 
     private @Nullable ErrorDetail error;
 
@@ -71,15 +77,21 @@ public final class Check {
 
     /** Fails with LIMIT_EXCEEDED if the value is greater. */
     public Check atMost(long max, long value, String field, String unit) {
-        return value <= max ? this : fail(Errors.tooLarge(field, value, unit, max));
+        return value <= max
+                ? this
+                : fail(Errors.ofField(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        field,
+                        field + " has " + value + " " + unit + ", but at most " + max + " are allowed",
+                        "Use at most " + max + " " + unit + "."));
     }
 
     /** Checks a required record id. */
     public Check id(String field, String value) {
         if (value.isEmpty()) {
-            return fail(Errors.missing(field, Errors.ID_HINT));
+            return fail(missing(field, ID_HINT));
         }
-        return isId(value) ? this : fail(Errors.invalidId(field, value));
+        return isId(value) ? this : fail(Errors.invalid(field, field + " is not a valid id: " + quote(value), ID_HINT));
     }
 
     /** Checks a record id that may be empty. */
@@ -89,7 +101,7 @@ public final class Check {
 
     /** Checks that the text is not blank. */
     public Check required(String field, String value, String hint) {
-        return that(!value.isBlank(), () -> Errors.missing(field, hint));
+        return that(!value.isBlank(), () -> missing(field, hint));
     }
 
     /** Checks a short, printable text, such as a role or a region. */
@@ -98,7 +110,9 @@ public final class Check {
     }
 
     public Check text(String field, String value, int bytesMax) {
-        that(!hasControl(value), () -> Errors.controlCharacter(field));
+        that(
+                !hasControl(value),
+                () -> Errors.invalid(field, field + " contains a control character", "Use only printable characters."));
         return bytesAtMost(bytesMax, value, field, "bytes");
     }
 
@@ -140,7 +154,12 @@ public final class Check {
         boolean valid = matcher.matches()
                 && Integer.parseInt(matcher.group(1)) >= 1
                 && Integer.parseInt(matcher.group(1)) <= PORT_MAX;
-        return that(valid, () -> Errors.invalidAddress(field, address));
+        return that(
+                valid,
+                () -> Errors.invalid(
+                        field + ".address",
+                        "invalid address " + quote(address),
+                        "Use the form HOST:PORT, such as peer-1.example:8443."));
     }
 
     /** Checks for a finite number within [min, max]. */
@@ -148,7 +167,11 @@ public final class Check {
         if (Double.isFinite(value) && value >= min && value <= max) {
             return this;
         }
-        return fail(Errors.numberOutOfRange(field, value, min, max));
+        return fail(Errors.invalid(
+                field,
+                field + " is " + value + ", which is out of range",
+                "Specify a finite number "
+                        + (max == Double.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max) + "."));
     }
 
     /** Checks for a non-negative duration within protobuf's range of 10,000 years. */
@@ -157,14 +180,22 @@ public final class Check {
                 && value.getSeconds() <= 315_576_000_000L
                 && value.getNanos() >= 0
                 && value.getNanos() < 1_000_000_000;
-        return that(valid, () -> Errors.invalidDuration(field, value.getSeconds() < 0 || value.getNanos() < 0));
+        return that(
+                valid,
+                () -> Errors.invalid(
+                        field,
+                        field
+                                + (value.getSeconds() < 0 || value.getNanos() < 0
+                                        ? " is negative"
+                                        : " is not a valid duration"),
+                        "Specify a duration such as 5s."));
     }
 
     /** Checks for a duration between the two limits, both inclusive. */
     public Check duration(String field, Duration value, long minMs, long maxMs) {
         duration(field, value);
         long ms = Times.ms(value);
-        return that(ms >= minMs && ms <= maxMs, () -> Errors.durationOutOfRange(field, ms, minMs, maxMs));
+        return that(ms >= minMs && ms <= maxMs, () -> durationOutOfRange(field, ms, minMs, maxMs));
     }
 
     /** Checks the size of a secret's SHA-256 hash; secrets are hashed before they enter the log. */
@@ -174,12 +205,20 @@ public final class Check {
 
     /** Checks for an enum value that this version knows, other than the unspecified one. */
     public Check known(String field, ProtocolMessageEnum value) {
-        return that(isKnown(value) && value.getNumber() != 0, () -> Errors.missingEnumValue(field, value));
+        return that(
+                isKnown(value) && value.getNumber() != 0,
+                () -> Errors.invalid(
+                        field,
+                        field + (isKnown(value) ? " is missing" : " has an unknown value"),
+                        "Use one of: " + enumNames(value) + "."));
     }
 
     /** Checks for an enum value that this version knows, or the unspecified one. */
     public Check knownOrUnset(String field, ProtocolMessageEnum value) {
-        return that(isKnown(value), () -> Errors.unknownEnumValue(field, value));
+        return that(
+                isKnown(value),
+                () -> Errors.invalid(
+                        field, field + " has an unknown value", "Omit it, or use one of: " + enumNames(value) + "."));
     }
 
     /** Checks the labels and annotations, the only parts of a record's metadata that a request sets. */
@@ -211,7 +250,10 @@ public final class Check {
     /** Checks a label or annotation key, which must not contain the operators of label selectors. */
     public Check labelKey(String field, String key) {
         if (!isLabelKey(key)) {
-            fail(Errors.invalidLabelKey(field, key));
+            fail(Errors.invalid(
+                    field,
+                    "invalid label or annotation key " + quote(key),
+                    "Use a non-empty key without whitespace or any of the characters '" + LABEL_KEY_RESERVED + "'."));
         }
         return isWithin(DomainLimits.LABEL_BYTES_MAX, key)
                 ? this
@@ -222,14 +264,27 @@ public final class Check {
     public Check options(MutationOptions options) {
         that(
                 options.getRequestId().isEmpty() || isRequestId(options.getRequestId()),
-                () -> Errors.invalidRequestId(options));
+                () -> Errors.invalid(
+                        "options.requestId",
+                        "invalid request id " + quote(options.getRequestId()),
+                        "Use 1 to 128 letters, digits, dots, underscores, colons or hyphens."));
         bytesAtMost(DomainLimits.REASON_BYTES_MAX, options.getReason(), "options.reason", "bytes");
         text("options.changeTicket", options.getChangeTicket(), DomainLimits.CHANGE_TICKET_BYTES_MAX);
-        that(isCondition(options.getIfMatch()), () -> Errors.invalidIfMatch(options));
-        that(isCondition(options.getIfNoneMatch()), () -> Errors.invalidIfNoneMatch(options));
+        that(
+                isCondition(options.getIfMatch()),
+                () -> Errors.invalid(
+                        "options.ifMatch",
+                        "invalid etag " + quote(options.getIfMatch()),
+                        "Specify the record's etag with its quotes, such as \"42\", or * for any version."));
+        that(
+                isCondition(options.getIfNoneMatch()),
+                () -> Errors.invalid(
+                        "options.ifNoneMatch",
+                        "invalid etag " + quote(options.getIfNoneMatch()),
+                        "Specify an etag with its quotes, or * to create the record only if it does not exist."));
         checkFencing(options);
         optionalId("options.approvalId", options.getApprovalId());
-        that(!options.getRequestApproval() || options.getApprovalId().isEmpty(), Errors::approvalRequestedAndUsed);
+        that(!options.getRequestApproval() || options.getApprovalId().isEmpty(), Check::approvalRequestedAndUsed);
         return that(
                 options.getExpectedVersion() >= 0,
                 () -> Errors.negative("options.expectedVersion", options.getExpectedVersion()));
@@ -244,12 +299,23 @@ public final class Check {
         int slash = shard.indexOf('/');
         that(
                 shard.isEmpty() || (slash > 0 && isId(shard.substring(0, slash)) && isId(shard.substring(slash + 1))),
-                () -> Errors.invalidFencingShard(shard));
-        that(shard.isEmpty() || options.getFencingScope().isEmpty(), Errors::twoFencingSources);
+                () -> Errors.invalid(
+                        "options.fencingShard",
+                        "invalid shard name " + quote(shard),
+                        "Use the form NAMESPACE/SHARD_ID."));
+        that(shard.isEmpty() || options.getFencingScope().isEmpty(), Check::twoFencingSources);
         that(
                 options.getFencingToken() >= 0
                         && (options.getFencingScope().isEmpty() && shard.isEmpty()) == (options.getFencingToken() == 0),
-                () -> Errors.invalidFencingToken(options, shard));
+                () -> Errors.invalid(
+                        "options.fencingToken",
+                        "fencing requires both a positive token and a scope or shard, but got token "
+                                + options.getFencingToken() + " with "
+                                + (shard.isEmpty()
+                                        ? "scope " + quote(options.getFencingScope())
+                                        : "shard " + quote(shard)),
+                        "Specify an election's scope with its fencing token, or a shard with its holder's epoch, or"
+                                + " omit both."));
     }
 
     public Check principal(String principal) {
@@ -275,8 +341,7 @@ public final class Check {
         long ms = value.getSeconds() * 1000 + value.getNanos() / 1_000_000;
         return that(
                 !isClean() || (ms >= DomainLimits.LEASE_TTL_MS_MIN && ms <= DomainLimits.LEASE_TTL_MS_MAX),
-                () -> Errors.durationOutOfRange(
-                        field, ms, DomainLimits.LEASE_TTL_MS_MIN, DomainLimits.LEASE_TTL_MS_MAX));
+                () -> durationOutOfRange(field, ms, DomainLimits.LEASE_TTL_MS_MIN, DomainLimits.LEASE_TTL_MS_MAX));
     }
 
     /** Checks a lease id that may be 0. */
@@ -357,5 +422,37 @@ public final class Check {
     /** Returns true if the text is a valid value for if_match or if_none_match. */
     private static boolean isCondition(String ifMatch) {
         return ifMatch.isEmpty() || ifMatch.equals("*") || ETAG.matcher(ifMatch).matches();
+    }
+
+    private static ErrorDetail missing(String field, String hint) {
+        return Errors.invalid(field, field + " is missing", hint);
+    }
+
+    private static ErrorDetail durationOutOfRange(String field, long ms, long minMs, long maxMs) {
+        return Errors.invalid(
+                field,
+                field + " is " + Quantities.formatMs(ms) + ", which is out of range",
+                "Specify a duration from " + Quantities.formatMs(minMs) + " to " + Quantities.formatMs(maxMs) + ".");
+    }
+
+    private static ErrorDetail approvalRequestedAndUsed() {
+        return Errors.invalid(
+                "options.requestApproval",
+                "a mutation cannot both request an approval and use one",
+                "First set only requestApproval. Once the request is approved, set only approvalId.");
+    }
+
+    private static ErrorDetail twoFencingSources() {
+        return Errors.invalid(
+                "options.fencingShard",
+                "the fencing token has both an election scope and a shard",
+                "Specify only the one that the token belongs to.");
+    }
+
+    private static String enumNames(ProtocolMessageEnum value) {
+        return value.getDescriptorForType().getValues().stream()
+                .filter(candidate -> candidate.getNumber() != 0)
+                .map(EnumValueDescriptor::getName)
+                .collect(Collectors.joining(", "));
     }
 }

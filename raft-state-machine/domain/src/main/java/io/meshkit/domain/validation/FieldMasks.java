@@ -14,9 +14,20 @@ public final class FieldMasks {
 
     /** Checks that the mask is not empty and has only allowed paths. {@code record} names the kind in errors. */
     public static void check(Check check, String record, FieldMask mask, List<String> allowedPaths) {
-        check.that(mask.getPathsCount() > 0, () -> Errors.emptyUpdateMask(record, allowedPaths));
+        check.that(
+                mask.getPathsCount() > 0,
+                () -> Errors.invalid(
+                        "updateMask",
+                        "the update mask is empty",
+                        "Specify the fields of the " + record + " to change: " + String.join(", ", allowedPaths)
+                                + "."));
         for (String path : mask.getPathsList()) {
-            check.that(allowedPaths.contains(path), () -> Errors.fieldNotUpdatable(path, record, allowedPaths));
+            check.that(
+                    allowedPaths.contains(path),
+                    () -> Errors.invalid(
+                            "updateMask",
+                            "the field " + Check.quote(path) + " of a " + record + " cannot be updated",
+                            "Use one of: " + String.join(", ", allowedPaths) + "."));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.meshkit.domain.validation;
 
+import io.meshkit.v1.ErrorDetail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,12 +108,17 @@ public final class LabelSelector {
                 ? new String[0]
                 : text.substring(0, parenIndex).strip().split("\\s+", -1);
         boolean isSet = words.length == 2 && (words[1].equals("in") || words[1].equals("notin"));
-        check.that(isSet, () -> Errors.invalidSelectorTerm(field, text));
+        check.that(isSet, () -> invalidSelectorTerm(field, text));
         if (!isSet) {
             return new Term("", new TreeSet<>(), true);
         }
         String list = text.substring(parenIndex + 1, text.length() - 1);
-        check.that(!list.isBlank(), () -> Errors.selectorTermWithoutValues(field, text));
+        check.that(
+                !list.isBlank(),
+                () -> Errors.invalid(
+                        field,
+                        "the label selector term " + Check.quote(text) + " has no values",
+                        "List at least one value in the parentheses."));
         TreeSet<String> values = new TreeSet<>();
         for (String value : list.split(",", -1)) {
             values.add(parseValue(field, text, value, check));
@@ -123,14 +129,14 @@ public final class LabelSelector {
     private static String parseKey(String field, String term, String text, Check check) {
         String key = text.strip();
         Check keyCheck = new Check().labelKey(field, key);
-        check.that(keyCheck.isClean(), () -> Errors.invalidSelectorTerm(field, term));
+        check.that(keyCheck.isClean(), () -> invalidSelectorTerm(field, term));
         return key;
     }
 
     private static String parseValue(String field, String term, String text, Check check) {
         String value = text.strip();
         boolean hasNoParentheses = value.indexOf('(') < 0 && value.indexOf(')') < 0;
-        check.that(hasNoParentheses, () -> Errors.invalidSelectorTerm(field, term));
+        check.that(hasNoParentheses, () -> invalidSelectorTerm(field, term));
         return value;
     }
 
@@ -154,5 +160,13 @@ public final class LabelSelector {
         }
         parts.add(text.substring(start));
         return parts;
+    }
+
+    private static ErrorDetail invalidSelectorTerm(String field, String text) {
+        return Errors.invalid(
+                field,
+                "invalid label selector term " + Check.quote(text),
+                "Use key=value, key!=value, key, !key, key in (a,b) or key notin (a,b), and separate terms with"
+                        + " commas.");
     }
 }

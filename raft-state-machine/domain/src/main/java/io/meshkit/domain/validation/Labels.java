@@ -22,7 +22,12 @@ public final class Labels {
         check.labels(setField, labelsToSet);
         for (String key : keysToRemove) {
             check.labelKey(removeField, key)
-                    .that(!labelsToSet.containsKey(key), () -> Errors.labelSetAndRemoved(removeField, key));
+                    .that(
+                            !labelsToSet.containsKey(key),
+                            () -> Errors.invalid(
+                                    removeField,
+                                    "label " + Check.quote(key) + " is both set and removed",
+                                    "Either set the label or remove it."));
         }
     }
 

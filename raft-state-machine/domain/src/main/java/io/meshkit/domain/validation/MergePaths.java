@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,11 @@ public final class MergePaths {
                     path.isEmpty()
                             || (allowedFields.stream().anyMatch(field -> path.startsWith(field + "."))
                                     && exists(record, path)),
-                    () -> Errors.pathNotMergeable(path, record, allowedFields));
+                    () -> Errors.invalid(
+                            "mergePaths",
+                            "the path " + Check.quote(path) + " of a "
+                                    + record.getName().toLowerCase(Locale.ROOT) + " cannot be merged",
+                            "Specify a path inside one of these fields: " + String.join(", ", allowedFields) + "."));
         }
     }
 

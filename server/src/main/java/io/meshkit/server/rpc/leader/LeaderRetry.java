@@ -62,7 +62,10 @@ public final class LeaderRetry {
          */
         public <T> T await(CompletableFuture<T> response) {
             CompletableFuture<T> result = response.copy();
-            Runnable giveUp = () -> result.completeExceptionally(LeaderErrors.leaderChanged());
+            Runnable giveUp = () -> result.completeExceptionally(RegistryException.of(
+                    ErrorCode.LEADERSHIP_LOST,
+                    "the leader changed while the request was in progress",
+                    Waits.RETRY_HINT));
             try (LeaderEvents.Registration registration = events.onChange(giveUp)) {
                 if (!events.leader().equals(Optional.of(leader))) {
                     giveUp.run();
@@ -97,7 +100,13 @@ public final class LeaderRetry {
                     failure = e;
                 }
             } else {
-                failure = LeaderErrors.noLeader();
+                failure = new RegistryException(RegistryException.detail(
+                                ErrorCode.NO_LEADER,
+                                "no leader is known",
+                                "Check that a majority of the members are running and can reach each other: omnirelay"
+                                        + " quorum status")
+                        .setRetryDelay(RegistryException.millis(500))
+                        .build());
             }
             if (failure.detail().getApplied() == Applied.APPLIED_UNKNOWN) {
                 ambiguousFailure = failure;

@@ -69,7 +69,10 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
     void onLost(@Nullable Throwable error) {
         Throwable closeCause = connection.closeCause();
         Throwable cause = closeCause == null ? error : closeCause;
-        failCall(Http3ClientErrors.connectionLost(cause));
+        failCall(Status.UNAVAILABLE
+                .withDescription("the HTTP/3 connection was lost"
+                        + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage()))
+                .withCause(cause));
     }
 
     /** Notifies the call that the server rejected the request without processing it. */
@@ -170,7 +173,10 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
         headersRead = true;
         CharSequence contentType = headers.get("content-type");
         if (contentType == null || !GrpcHeaders.isGrpc(contentType)) {
-            failCall(Http3ClientErrors.notGrpc(status, contentType));
+            failCall(GrpcStatus.ofHttp(status)
+                    .augmentDescription("expected a gRPC response, but got "
+                            + (contentType == null ? "no content type" : "content type " + contentType)
+                            + "; check the endpoint's port, and any proxy in between"));
             reset(Http3ErrorCode.H3_REQUEST_CANCELLED);
         } else if (headers.contains(GrpcHeaders.STATUS)) {
             handleTrailers(headers);
@@ -223,7 +229,12 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
     protected void channelInputClosed(ChannelHandlerContext context) {
         if (!finished) {
             finished = true;
-            call.fail(headersRead ? Http3ClientErrors.missingTrailers() : Http3ClientErrors.missingResponse());
+            call.fail(
+                    headersRead
+                            ? Status.UNKNOWN.withDescription(
+                                    "the response ended without a gRPC status, so the call's outcome is unknown; retry"
+                                            + " a mutation with the same request id")
+                            : Status.UNAVAILABLE.withDescription("the server closed the stream without a response"));
         }
         // Once the response has ended, the rest of the request is irrelevant.
         context.close();
@@ -275,12 +286,14 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
         } else {
             status = Status.INTERNAL;
         }
-        return Http3ClientErrors.streamReset(status, code);
+        return status.withDescription("the server reset the stream with HTTP/3 error code 0x" + Long.toHexString(code));
     }
 
     @Override
     protected void handleHttp3Exception(ChannelHandlerContext context, Http3Exception exception) {
-        failCall(Http3ClientErrors.malformedResponse(exception));
+        failCall(Status.INTERNAL
+                .withDescription("the response is not valid HTTP/3: " + exception.getMessage())
+                .withCause(exception));
         reset(Http3ErrorCode.H3_MESSAGE_ERROR);
     }
 
@@ -289,7 +302,9 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
         if (cause instanceof QuicException || cause instanceof Http3Exception) {
             super.exceptionCaught(context, cause);
         } else {
-            failCall(Http3ClientErrors.streamFailed(cause));
+            failCall(Status.INTERNAL
+                    .withDescription("the HTTP/3 stream failed unexpectedly")
+                    .withCause(cause));
             reset(Http3ErrorCode.H3_INTERNAL_ERROR);
         }
     }

@@ -3,6 +3,7 @@ package io.omnirelay.transport.client.http3;
 import io.grpc.ConnectivityState;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
+import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -86,7 +87,8 @@ final class ConnectionManager {
         CompletableFuture<Void> connection = new CompletableFuture<>();
         loop.execute(() -> {
             if (shutdown) {
-                connection.completeExceptionally(Http3ClientErrors.connectAfterShutdown());
+                connection.completeExceptionally(
+                        new Http3ConnectException(Kind.OTHER, "the channel was shut down", null));
             } else if (currentConnection != null) {
                 connection.complete(null);
             } else {
@@ -128,7 +130,7 @@ final class ConnectionManager {
     /** Queues a new call for a stream, or fails it. */
     void submit(Http3ClientCall<?, ?> call) {
         if (shutdown) {
-            call.fail(Http3ClientErrors.channelShutDown());
+            call.fail(Status.UNAVAILABLE.withDescription("the client has closed its channel to the server"));
             return;
         }
         activeCalls.add(call);
@@ -143,7 +145,8 @@ final class ConnectionManager {
         if (failure != null && !call.waitsForReady()) {
             call.fail(failure);
         } else if (waiting.size() >= settings.callsWaitingMax()) {
-            call.fail(Http3ClientErrors.tooManyWaitingCalls(settings.callsWaitingMax()));
+            call.fail(Status.RESOURCE_EXHAUSTED.withDescription("more than " + settings.callsWaitingMax()
+                    + " calls are waiting for an HTTP/3 stream; send fewer concurrent calls"));
         } else {
             waiting.add(call);
             dispatchWaiting();
@@ -207,7 +210,10 @@ final class ConnectionManager {
 
     private void onConnectFailed(Http3ConnectException cause) {
         pendingConnector = null;
-        Status failure = Http3ClientErrors.connectFailed(settings, cause);
+        Status failure = Status.UNAVAILABLE
+                .withDescription("failed to connect to " + settings.host() + ":" + settings.port() + " over HTTP/3: "
+                        + cause.getMessage())
+                .withCause(cause);
         lastFailure = failure;
         state = shutdown ? ConnectivityState.SHUTDOWN : ConnectivityState.TRANSIENT_FAILURE;
         for (Http3ClientCall<?, ?> call : Set.copyOf(waiting)) {
@@ -263,7 +269,9 @@ final class ConnectionManager {
 
     /** Like {@link #shutdown}, but also fails the active calls. Thread-safe. */
     void shutdownNow() {
-        beginShutdown(() -> Set.copyOf(activeCalls).forEach(call -> call.fail(Http3ClientErrors.channelShutDownNow())));
+        beginShutdown(() -> Set.copyOf(activeCalls)
+                .forEach(call -> call.fail(Status.UNAVAILABLE.withDescription(
+                        "the client closed its channel before the call completed"))));
     }
 
     private void beginShutdown(Runnable beforeClosing) {

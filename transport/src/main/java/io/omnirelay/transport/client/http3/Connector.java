@@ -1,5 +1,6 @@
 package io.omnirelay.transport.client.http3;
 
+import io.meshkit.api.internal.Quantities;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -15,10 +16,12 @@ import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.concurrent.Future;
+import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
 import io.omnirelay.transport.internal.connections.UdpSockets;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -237,7 +240,17 @@ final class Connector {
 
         private void onTimeout() {
             long limitMs = settings.connectTimeout().toMillis();
-            fail(packetReceived ? Http3ClientErrors.handshakeTimedOut(limitMs) : Http3ClientErrors.noAnswer(limitMs));
+            fail(
+                    packetReceived
+                            ? new Http3ConnectException(
+                                    Kind.TIMEOUT,
+                                    "the handshake did not complete within "
+                                            + Quantities.format(Duration.ofMillis(limitMs)),
+                                    null)
+                            : new Http3ConnectException(
+                                    Kind.NO_ANSWER,
+                                    "no answer within " + Quantities.format(Duration.ofMillis(limitMs)),
+                                    null));
         }
 
         private void fail(Throwable cause) {

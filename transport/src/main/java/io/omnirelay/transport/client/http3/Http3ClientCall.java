@@ -15,6 +15,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.internal.Quantities;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http3.DefaultHttp3Headers;
 import io.netty.handler.codec.http3.Http3Headers;
@@ -255,14 +256,17 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         if (deadline != null) {
             long remainingNanos = deadline.timeRemaining(TimeUnit.NANOSECONDS);
             if (remainingNanos <= 0) {
-                fail(Http3ClientErrors.startedAfterDeadline());
+                fail(Status.DEADLINE_EXCEEDED.withDescription(
+                        "the call was not sent, because its deadline had passed"));
                 return;
             }
             deadlineTimer = connectionManager
                     .loop()
                     .schedule(
-                            () -> fail(
-                                    Http3ClientErrors.deadlineExceeded(TimeUnit.NANOSECONDS.toMillis(remainingNanos))),
+                            () -> fail(Status.DEADLINE_EXCEEDED.withDescription(
+                                    "the call did not complete within its deadline of "
+                                            + Quantities.format(
+                                                    Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(remainingNanos))))),
                             remainingNanos,
                             TimeUnit.NANOSECONDS);
         }
@@ -364,7 +368,9 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         stream = null;
         onReadyNeeded.set(true);
         if (replayBuffer == null || ++refusals > REFUSALS_MAX) {
-            fail(Http3ClientErrors.rejectedByServer());
+            fail(Status.UNAVAILABLE.withDescription(
+                    "the server rejected the request without processing it, and may be shutting down; retry on"
+                            + " another node"));
         } else {
             connectionManager.resubmit(this);
         }
@@ -375,7 +381,10 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         if (encoding != null) {
             Decompressor codec = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (codec == null) {
-                throw Http3ClientErrors.unknownEncoding(encoding);
+                throw Status.INTERNAL
+                        .withDescription("the response is compressed with " + encoding
+                                + ", which this client does not support; check any proxy in between")
+                        .asRuntimeException();
             }
             decompressor = codec == Codec.Identity.NONE ? null : codec;
         }
@@ -396,7 +405,9 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     void onTrailers(Status status, Metadata trailers) {
         progress.accept(Progress.HEADER_BYTES);
         replayBuffer = null;
-        finalStatus = reader.isPartial() && status.isOk() ? Http3ClientErrors.truncatedResponse() : status;
+        finalStatus = reader.isPartial() && status.isOk()
+                ? Status.INTERNAL.withDescription("the response ended in the middle of a message")
+                : status;
         finalTrailers = trailers;
         deliver();
     }
@@ -489,7 +500,11 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
             } catch (StatusRuntimeException e) {
                 loopQueue.add(() -> fail(e.getStatus()));
             } catch (RuntimeException e) {
-                loopQueue.add(() -> fail(Http3ClientErrors.listenerFailed(e)));
+                loopQueue.add(() -> fail(Status.CANCELLED
+                        .withDescription(
+                                "the call was cancelled because the client's response callback threw an exception; see"
+                                        + " the cause, and fix the callback")
+                        .withCause(e)));
             }
         });
     }

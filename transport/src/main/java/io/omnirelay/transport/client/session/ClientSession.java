@@ -6,6 +6,9 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.session.v1.SessionAnswer;
 import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionFrame;
@@ -310,7 +313,12 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
         for (MultiplexedCall<?, ?> call : remainingCalls) {
             // The server never read this call's frame, so the call can safely be retried.
             if (call.frameNumber > framesReadByServer) {
-                StatusRuntimeException notProcessedError = Errors.toGrpc(ClientSessionErrors.nodeStopped());
+                StatusRuntimeException notProcessedError = Errors.toGrpc(new RegistryException(RegistryException.detail(
+                                ErrorCode.NO_QUORUM,
+                                "the node stopped before it processed the call",
+                                "Retry on another node.")
+                        .setApplied(Applied.APPLIED_NO)
+                        .build()));
                 call.end(
                         notProcessedError.getStatus(),
                         notProcessedError.getTrailers() == null ? new Metadata() : notProcessedError.getTrailers());
@@ -325,7 +333,14 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
         if (status.getCode() == Status.Code.UNAVAILABLE) {
             return status;
         }
-        return ClientSessionErrors.sessionEnded(status);
+        return Status.UNAVAILABLE
+                .withDescription(
+                        "the call's outcome is unknown, because the stream to the node ended before the response"
+                                + " arrived: "
+                                + status.getCode()
+                                + (status.getDescription() == null ? "" : " " + status.getDescription())
+                                + "; retry a mutation with the same request id")
+                .withCause(status.getCause());
     }
 
     // --- Deadlines ---
@@ -374,7 +389,9 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
                     && now - lastUsedNanos >= options.idle().toNanos();
             scheduleDeadlineCheck(nextCheckNanos);
         }
-        expiredCalls.forEach(call -> call.end(ClientSessionErrors.deadlineExceeded(), new Metadata()));
+        expiredCalls.forEach(call -> call.end(
+                Status.DEADLINE_EXCEEDED.withDescription("the call did not complete before its deadline"),
+                new Metadata()));
         if (idle) {
             retire();
         } else {

@@ -102,11 +102,13 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
     public void halfClose() {
         Q request = message;
         if (request == null) {
-            end(ClientSessionErrors.missingMessage(), NO_TRAILERS);
+            end(Status.INTERNAL.withDescription("the call has no request message"), NO_TRAILERS);
             return;
         }
         if (deadline != null && deadline.isExpired()) {
-            end(ClientSessionErrors.startedAfterDeadline(), NO_TRAILERS);
+            end(
+                    Status.DEADLINE_EXCEEDED.withDescription("the call was not sent, because its deadline had passed"),
+                    NO_TRAILERS);
             return;
         }
         if (context != Context.ROOT) {
@@ -115,7 +117,11 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
         try {
             payload = SessionPayload.encode(method.getRequestMarshaller(), request);
         } catch (StatusRuntimeException e) {
-            end(ClientSessionErrors.encodingFailed(e), NO_TRAILERS);
+            end(
+                    Status.CANCELLED
+                            .withDescription("the client failed to encode the request message; see the cause")
+                            .withCause(e),
+                    NO_TRAILERS);
             return;
         }
         dispatch(channel.sessionFor(payload.size()));

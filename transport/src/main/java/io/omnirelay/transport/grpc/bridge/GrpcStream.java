@@ -6,7 +6,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -173,8 +172,8 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
                             TimeUnit.NANOSECONDS,
                             context().executor());
         } catch (IllegalArgumentException e) {
-            reject(Errors.toGrpc(RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), "Correct or omit the header.")));
+            reject(Errors.toGrpc(
+                    RegistryException.invalid(String.valueOf(e.getMessage()), "Correct or omit the header.")));
             return;
         }
         BridgeCall<?, ?> bridgeCall = new BridgeCall<>(this, method, request.headers(), context, bridge.executor());

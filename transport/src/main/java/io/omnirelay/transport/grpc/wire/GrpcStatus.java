@@ -51,13 +51,17 @@ public final class GrpcStatus {
     /** Returns the status from the two trailers; UNKNOWN if the code is missing or not a number. */
     public static Status read(@Nullable CharSequence code, @Nullable CharSequence message) {
         if (code == null) {
-            return WireErrors.missingStatus();
+            return Status.UNKNOWN.withDescription(
+                    "the response ended without a grpc-status, so the call's outcome is unknown; retry a mutation with"
+                            + " the same request id");
         }
         Status status;
         try {
             status = Status.fromCodeValue(Integer.parseInt(code.toString().strip()));
         } catch (NumberFormatException e) {
-            return WireErrors.malformedStatus(code);
+            return Status.UNKNOWN.withDescription(
+                    "the call's outcome is unknown, because the response's grpc-status is not a number: " + code
+                            + "; retry a mutation with the same request id");
         }
         return message == null ? status : status.withDescription(decode(message.toString()));
     }

@@ -2,6 +2,7 @@ package io.omnirelay.transport.grpc.wire;
 
 import io.grpc.Decompressor;
 import io.grpc.KnownLength;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import java.io.ByteArrayInputStream;
@@ -73,12 +74,14 @@ public final class MessageReader {
 
     private void beginMessage() {
         if ((prefix[0] & 0xFE) != 0) {
-            throw WireErrors.malformedFrameHeader();
+            throw Status.INTERNAL
+                    .withDescription("the data is not a gRPC message: its first byte must be 0 or 1")
+                    .asRuntimeException();
         }
         long announcedLength =
                 (prefix[1] & 0xFFL) << 24 | (prefix[2] & 0xFF) << 16 | (prefix[3] & 0xFF) << 8 | (prefix[4] & 0xFF);
         if (announcedLength > messageBytesMax) {
-            throw WireErrors.tooLarge(announcedLength, messageBytesMax);
+            throw tooLarge(announcedLength, messageBytesMax);
         }
         length = (int) announcedLength;
         messageBytes = 0;
@@ -138,16 +141,21 @@ public final class MessageReader {
             return new KnownLengthStream(frame.bytes(), frame.bytes().length);
         }
         if (decompressor == null) {
-            throw WireErrors.missingEncoding();
+            throw Status.INTERNAL
+                    .withDescription("the message is compressed, but the grpc-encoding header specifies no compression")
+                    .asRuntimeException();
         }
         try (InputStream inflated = decompressor.decompress(new ByteArrayInputStream(frame.bytes()))) {
             byte[] bytes = inflated.readNBytes(messageBytesMax + 1);
             if (bytes.length > messageBytesMax) {
-                throw WireErrors.tooLarge(bytes.length, messageBytesMax);
+                throw tooLarge(bytes.length, messageBytesMax);
             }
             return new KnownLengthStream(bytes, bytes.length);
         } catch (IOException e) {
-            throw WireErrors.decompressionFailed(e);
+            throw Status.INTERNAL
+                    .withDescription("the gRPC message cannot be decompressed")
+                    .withCause(e)
+                    .asRuntimeException();
         }
     }
 
@@ -156,5 +164,11 @@ public final class MessageReader {
         KnownLengthStream(byte[] bytes, int length) {
             super(bytes, 0, length);
         }
+    }
+
+    private static StatusRuntimeException tooLarge(long bytes, int bytesMax) {
+        return Status.RESOURCE_EXHAUSTED
+                .withDescription("gRPC message exceeds maximum size " + bytesMax + ": " + bytes)
+                .asRuntimeException();
     }
 }

@@ -3,6 +3,7 @@ package io.omnirelay.transport.grpc.wire;
 import io.grpc.Compressor;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
+import io.grpc.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +38,10 @@ public final class MessageWriter {
             }
             return out.finish(compressor != null);
         } catch (IOException | RuntimeException e) {
-            throw WireErrors.encodingFailed(e);
+            throw Status.INTERNAL
+                    .withDescription("failed to encode the gRPC message")
+                    .withCause(e)
+                    .asRuntimeException();
         }
     }
 

@@ -128,16 +128,24 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
 
     /** Returns the error to send when the service has thrown an exception. */
     protected StatusRuntimeException unexpectedError(Throwable failure) {
-        return failure instanceof StatusRuntimeException status ? status : CallErrors.serviceFailed();
+        return failure instanceof StatusRuntimeException status
+                ? status
+                : Status.UNKNOWN
+                        .withDescription("the call failed unexpectedly in the server; see the server's log")
+                        .asRuntimeException();
     }
 
     /** Returns the error to send when the executor has rejected the call. */
     protected StatusRuntimeException executorRejectedError() {
-        return CallErrors.notAccepting();
+        return Status.UNAVAILABLE
+                .withDescription(OverloadMessages.NOT_ACCEPTING)
+                .asRuntimeException();
     }
 
     protected StatusRuntimeException deadlineExceeded() {
-        return CallErrors.deadlineExceeded();
+        return Status.DEADLINE_EXCEEDED
+                .withDescription("the call did not complete before its deadline")
+                .asRuntimeException();
     }
 
     // --- Called by the transport ---
@@ -166,7 +174,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
 
     public final void receive(Request<Q> request) {
         if (requestReceived && method.getType().clientSendsOneMessage()) {
-            abort(CallErrors.extraMessage(this));
+            abort(this.invalidRequestError("expected one request message, but got more than one"));
         } else if (events.add(request)) {
             dispatch();
         }
@@ -182,7 +190,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         }
         memoryClaim.clearWaitingForClient();
         if (!requestReceived && method.getType().clientSendsOneMessage()) {
-            abort(CallErrors.missingMessage(this));
+            abort(this.invalidRequestError("the call has no request message"));
         } else if (events.halfClose()) {
             dispatch();
         }
@@ -248,20 +256,30 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     public final StatusRuntimeException invalidRequestError(String message) {
         // The message may quote the request, so it is sent to the caller but not logged.
         LOG.debug("Refused a malformed request for {}", method.getFullMethodName());
-        return CallErrors.invalidRequest(this, message);
+        return Errors.toGrpc(
+                this.error(ErrorCode.INVALID_REQUEST, message, "Check how the client encodes its requests.")
+                        .build());
     }
 
     /** Returns the error for a call that exceeds the server's memory or concurrency limits. */
     public final StatusRuntimeException overloadedError(String message) {
         // Clients repeat a call that fails with OVERLOADED, which is safe only if the service has not seen it.
-        return requestDelivered ? CallErrors.overloadedAfterDelivery(message) : CallErrors.overloaded(this, message);
+        return requestDelivered
+                ? Status.UNAVAILABLE.withDescription(message).asRuntimeException()
+                : Errors.toGrpc(this.error(ErrorCode.OVERLOADED, message, OverloadMessages.HINT)
+                        .setRetryDelay(RegistryException.millis(1_000))
+                        .build());
     }
 
     /** Reserves memory that {@link Request#parse} is about to use, or throws the error for the client. */
     protected final void reserveMemory(long bytes) {
         // A request that needs more than three quarters of the pool is rejected for good, and not as overload.
         if (parsedBytes + bytes > Math.max(PARSED_BYTES_ALLOWED, memoryClaim.poolCapacity() / 4 * 3)) {
-            throw CallErrors.tooManyValues(this);
+            throw Errors.toGrpc(this.error(
+                            ErrorCode.LIMIT_EXCEEDED,
+                            "the request has too many values to fit into this node's memory",
+                            "Send fewer values at once, or give the node a larger heap.")
+                    .build());
         }
         if (!memoryClaim.tryAdd(bytes)) {
             throw overloadedError(NO_REQUEST_MEMORY);
@@ -280,7 +298,8 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         try {
             return (Q) DeepMessages.merge(bytes, prototype.newBuilderForType()).build();
         } catch (IOException e) {
-            throw CallErrors.malformedMessage(this, prototype.getDescriptorForType(), e);
+            throw this.invalidRequestError("the request is not a valid "
+                    + prototype.getDescriptorForType().getFullName() + ": " + e.getMessage());
         }
     }
 

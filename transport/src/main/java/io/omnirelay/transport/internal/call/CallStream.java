@@ -9,8 +9,11 @@ import io.grpc.DecompressorRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.internal.Quantities;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.grpc.wire.MessageReader;
 import io.omnirelay.transport.internal.call.SharedPool.Claim;
@@ -135,7 +138,10 @@ public final class CallStream {
         if (encoding != null && !encoding.equals(Codec.Identity.NONE.getMessageEncoding())) {
             decompressor = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (decompressor == null) {
-                newCall.abort(CallErrors.unknownEncoding(encoding));
+                newCall.abort(Status.UNIMPLEMENTED
+                        .withDescription("the request is compressed with " + encoding
+                                + ", which the server does not support; use gzip or no compression")
+                        .asRuntimeException());
             }
         }
         newCall.start();
@@ -223,21 +229,25 @@ public final class CallStream {
     /** Decompresses a message on the call's executor, reserving memory as the output grows. */
     private ByteString inflate(AbstractCall<?, ?> targetCall, MessageReader.Frame frame) {
         if (decompressor == null) {
-            throw CallErrors.missingEncoding(targetCall);
+            throw targetCall.invalidRequestError(
+                    "the message is compressed, but the grpc-encoding header specifies no compression");
         }
         try (InputStream in = decompressor.decompress(new ByteArrayInputStream(frame.bytes()))) {
             ByteString.Output out = ByteString.newOutput();
             byte[] chunk = new byte[INFLATE_CHUNK_BYTES];
             for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                 if (out.size() + count > limits.requestBodyBytesMax()) {
-                    throw CallErrors.decompressedTooLarge(limits.requestBodyBytesMax());
+                    throw Status.RESOURCE_EXHAUSTED
+                            .withDescription(
+                                    "Decompressed gRPC message exceeds maximum size " + limits.requestBodyBytesMax())
+                            .asRuntimeException();
                 }
                 targetCall.reserveMemory(count);
                 out.write(chunk, 0, count);
             }
             return out.toByteString();
         } catch (IOException e) {
-            throw CallErrors.decompressionFailed(targetCall, e);
+            throw targetCall.invalidRequestError("the request message cannot be decompressed: " + e.getMessage());
         }
     }
 
@@ -251,7 +261,7 @@ public final class CallStream {
         }
         streamMemory.clearWaitingForClient();
         if (messageReader.isPartial()) {
-            call.abort(CallErrors.truncatedMessage(call));
+            call.abort(call.invalidRequestError("the request ends in the middle of a message"));
         } else {
             call.halfClose();
         }
@@ -334,7 +344,12 @@ public final class CallStream {
                 && awaitingRequest
                 && nowNanos - openedNanos >= limits.bodyTimeout().toNanos()) {
             reader = null;
-            call.abort(CallErrors.requestTimedOut(call, limits.bodyTimeout()));
+            call.abort(Errors.toGrpc(call.error(
+                            ErrorCode.INVALID_REQUEST,
+                            "the request body did not arrive within " + Quantities.format(limits.bodyTimeout()),
+                            "Check for a slow network or a stalled client. A client must send the request message and"
+                                    + " half-close the stream right after the headers.")
+                    .build()));
         }
     }
 

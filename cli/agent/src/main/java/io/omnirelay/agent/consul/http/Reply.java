@@ -44,7 +44,8 @@ public record Reply(int status, Map<String, String> headers, ByteString content)
         StringJoiner text = new StringJoiner(",", prefix, request.has("pretty") ? suffix + "\n" : suffix);
         parts.forEachOrdered(part -> {
             if (text.add(part).length() > JSON_CHARS_MAX) {
-                throw HttpErrors.responseTooLarge();
+                throw new ApiException(
+                        500, "The response would exceed 16 MiB. Narrow the query, or register fewer tags.");
             }
         });
         return new Reply(200, Map.of("Content-Type", "application/json"), ByteString.copyFromUtf8(text.toString()));

@@ -59,7 +59,7 @@ public record Request(
 
     public String body() {
         if (content.size() > BODY_BYTES_MAX) {
-            throw HttpErrors.bodyTooLarge();
+            throw ApiException.unsupported(413, "The body of a request can have at most 64 KiB.");
         }
         return content.toStringUtf8();
     }
@@ -83,7 +83,7 @@ public record Request(
             case "" -> has(parameter);
             case "1", "t", "true" -> true;
             case "0", "f", "false" -> false;
-            default -> throw HttpErrors.invalidBoolean(parameter);
+            default -> throw ApiException.invalid("The parameter " + parameter + " must be true or false.");
         };
     }
 
@@ -94,13 +94,14 @@ public record Request(
     /** Refuses another method, and any other parameter, because ignoring one could change the answer. */
     void require(String allowedMethod, Collection<String> allowedParameters) {
         if (!method.equals(allowedMethod)) {
-            throw HttpErrors.methodNotAllowed(allowedMethod);
+            throw new ApiException(405, "This endpoint needs the method " + allowedMethod + ".");
         }
         for (String name : parameters.keySet()) {
             boolean isEmpty = EMPTY_PARAMETERS.contains(name)
                     && String.join("", values(name)).isEmpty();
             if (!allowedParameters.contains(name) && !COMMON_PARAMETERS.contains(name) && !isEmpty) {
-                throw HttpErrors.unsupportedParameter(name);
+                throw ApiException.unsupported(
+                        "The parameter " + name + " is not supported by this endpoint. Omit it.");
             }
         }
     }

@@ -24,7 +24,7 @@ public record Route(String method, String path, List<String> parameters, Handler
         request.require(method, parameters);
         String name = request.path().substring(path.length());
         if (path.endsWith("/") && name.isEmpty()) {
-            throw HttpErrors.missingName(path);
+            throw ApiException.invalid("The path is incomplete. Add a name or an ID after " + path + ".");
         }
         return handler.handle(request, name);
     }

@@ -51,7 +51,10 @@ public final class Upstream {
 
     public Reply pass(Request request, Duration timeout) throws InterruptedException {
         if (!request.target().startsWith("/v1/") || request.path().matches("/v1/agent/(monitor|metrics/stream)")) {
-            throw HttpErrors.notForwarded(address);
+            throw new ApiException(
+                    501,
+                    "This agent does not forward Consul's UI or streaming endpoints. Call Consul directly at " + address
+                            + ".");
         }
 
         String target = NOT_IN_URI

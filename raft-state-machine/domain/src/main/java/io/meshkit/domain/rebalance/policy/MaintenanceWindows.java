@@ -33,7 +33,10 @@ public final class MaintenanceWindows {
         }
         check.that(
                         TIME.matcher(window.getStart()).matches(),
-                        () -> RebalancePolicyErrors.invalidWindowStart(field, window))
+                        () -> Errors.invalid(
+                                field + ".start",
+                                "invalid start time " + Check.quote(window.getStart()) + " for a maintenance window",
+                                "Use HH:MM in UTC, such as 02:30."))
                 .duration(field + ".length", window.getLength(), MINUTE_MS, DAY_MS);
     }
 

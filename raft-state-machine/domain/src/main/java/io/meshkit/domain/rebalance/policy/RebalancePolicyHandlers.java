@@ -12,6 +12,7 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.DeleteRebalancePolicyRequest;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.OwnerSource;
 import io.meshkit.v1.PutRebalancePolicyRequest;
 import io.meshkit.v1.RebalancePolicy;
@@ -69,16 +70,20 @@ public final class RebalancePolicyHandlers {
                 .ids(FIELD_PREFIX + "preferredNodes", policy.getPreferredNodesList())
                 .that(
                         policy.getPeerSelector().isBlank() || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS,
-                        () -> RebalancePolicyErrors.peerFilterWithWorkers(FIELD_PREFIX + "peerSelector"))
+                        () -> peerFilterWithWorkers(FIELD_PREFIX + "peerSelector"))
                 .texts(FIELD_PREFIX + "peerRoles", policy.getPeerRolesList())
                 .that(
                         policy.getPeerRolesCount() == 0 || policy.getOwners() == OwnerSource.OWNER_SOURCE_PEERS,
-                        () -> RebalancePolicyErrors.peerFilterWithWorkers(FIELD_PREFIX + "peerRoles"));
+                        () -> peerFilterWithWorkers(FIELD_PREFIX + "peerRoles"));
         LabelSelector.parse(FIELD_PREFIX + "peerSelector", policy.getPeerSelector(), check);
         TreeSet<String> preferredAndExcluded = new TreeSet<>(policy.getPreferredNodesList());
         preferredAndExcluded.retainAll(policy.getExcludedNodesList());
         check.that(
-                preferredAndExcluded.isEmpty(), () -> RebalancePolicyErrors.preferredAndExcluded(preferredAndExcluded));
+                preferredAndExcluded.isEmpty(),
+                () -> Errors.invalid(
+                        "rebalancePolicy.preferredNodes",
+                        "these peers are both preferred and excluded: " + String.join(", ", preferredAndExcluded),
+                        "Put each peer in only one of the two lists."));
         policy.getScorerWeightsMap()
                 .forEach((scorer, weight) -> check.that(
                                 ScorerIds.ALL.contains(scorer),
@@ -103,7 +108,11 @@ public final class RebalancePolicyHandlers {
         checkDuration("moveTimeout", policy.hasMoveTimeout(), policy.getMoveTimeout(), 1_000, check);
         check.that(
                 policy.getInFlightMax() == 0 || policy.getInFlightPerNodeMax() <= policy.getInFlightMax(),
-                () -> RebalancePolicyErrors.nodeLimitAboveTotal(policy));
+                () -> Errors.invalid(
+                        "rebalancePolicy.inFlightPerNodeMax",
+                        "the limit of " + policy.getInFlightPerNodeMax()
+                                + " concurrent moves per peer exceeds the total limit of " + policy.getInFlightMax(),
+                        "Lower inFlightPerNodeMax, or raise inFlightMax."));
     }
 
     private static void checkRange(String field, int value, int max, Check check) {
@@ -114,5 +123,12 @@ public final class RebalancePolicyHandlers {
         if (isSet) {
             check.duration(FIELD_PREFIX + field, value, minMs, DAY_MS);
         }
+    }
+
+    private static ErrorDetail peerFilterWithWorkers(String field) {
+        return Errors.invalid(
+                field,
+                field + " is set, but the policy assigns shards to workers, not to peers",
+                "Set owners to PEERS (--owners peers in the CLI), or omit this field.");
     }
 }
