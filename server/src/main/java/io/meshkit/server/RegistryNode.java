@@ -1,7 +1,6 @@
 package io.meshkit.server;
 
 import com.codahale.metrics.MetricRegistry;
-import io.grpc.BindableService;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
@@ -20,14 +19,7 @@ import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskWatch;
-import io.meshkit.server.internode.AuthorityNodeService;
-import io.meshkit.server.internode.ClockNodeService;
-import io.meshkit.server.internode.GrpcRepairCalls;
-import io.meshkit.server.internode.LeaseNodeService;
-import io.meshkit.server.internode.MemberNodeService;
 import io.meshkit.server.internode.NodeServer;
-import io.meshkit.server.internode.RepairNodeService;
-import io.meshkit.server.internode.ReportNodeService;
 import io.meshkit.server.lifecycle.FirstStart;
 import io.meshkit.server.lifecycle.RuntimeInfo;
 import io.meshkit.server.lifecycle.ShutdownStack;
@@ -41,14 +33,15 @@ import io.meshkit.server.reload.Reloader;
 import io.meshkit.server.repair.DamagedMember;
 import io.meshkit.server.repair.Quarantine;
 import io.meshkit.server.repair.RepairAdvice;
-import io.meshkit.server.repair.RepairCalls;
 import io.meshkit.server.repair.ReportingStore;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.scrub.ContentHashes;
 import io.meshkit.server.wiring.AppliedEntries;
 import io.meshkit.server.wiring.ClientApiWiring;
 import io.meshkit.server.wiring.ClientState;
 import io.meshkit.server.wiring.DamageChecks;
 import io.meshkit.server.wiring.MemberLinks;
+import io.meshkit.server.wiring.MemberRpcs;
 import io.meshkit.server.wiring.NodeContext;
 import io.meshkit.server.wiring.NodeServices;
 import io.meshkit.server.wiring.RegistryState;
@@ -57,8 +50,6 @@ import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.StoreSnapshot;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,22 +141,27 @@ final class RegistryNode implements AutoCloseable {
                 memberLinks.tls().raft());
         RepairAdvice advice =
                 new RepairAdvice(replicaConfig, () -> liveConfig.get().storage().freeBytesMin());
-        RepairCalls repairs = new GrpcRepairCalls(memberLinks.channels());
+
         startSequence.run("data directory", () -> {
             // At the first start after a disaster recovery, moves the former member's files aside.
             RecoveredDirectory.prepare(replicaConfig);
             LostData.prepare(replicaConfig);
-            DamagedMember damagedMember = new DamagedMember(replicaConfig, memberLinks.directory(), advice, repairs);
+            DamagedMember damagedMember =
+                    new DamagedMember(replicaConfig, memberLinks.directory(), advice, memberLinks.channels());
             if (damage.isPresent()) {
                 damagedMember.record(damage.get());
             }
             // If this member lost its data, blocks until the quorum has removed it, and resets it so that it can
             // rejoin.
             MemberRejoin.checkData(
-                    replicaConfig, memberLinks.directory(), memberLinks.calls(), damagedMember, startSequence::waiting);
+                    replicaConfig,
+                    memberLinks.directory(),
+                    memberLinks.channels(),
+                    damagedMember,
+                    startSequence::waiting);
             damagedMember.register(node.metrics());
             // Refuses to start a node that was removed, or a joining node whose id has been used before.
-            MemberWatch.checkStart(config, memberLinks.directory(), memberLinks.calls());
+            MemberWatch.checkStart(config, memberLinks.directory(), memberLinks.channels());
         });
         AppliedEntries entries = new AppliedEntries(
                 memberLinks.revocationCheck(),
@@ -184,24 +180,16 @@ final class RegistryNode implements AutoCloseable {
                 node,
                 clients,
                 memberLinks.directory(),
-                memberLinks.memberClients(),
+                memberLinks.channels(),
                 disk,
                 () -> replica.problemDescription().or(memberWatch::leaderWarning));
-        Quarantine quarantine = new Quarantine(replica, nodeServices.diskProblems(), advice, repairs);
-        List<BindableService> damageServices = List.of(
-                new RepairNodeService(quarantine),
-                DamageChecks.startHashChecks(node, replica, memberLinks, entries, fatalHandler));
-        startSequence.run("node port", () -> startNodePort(node, memberLinks, nodeServices, damageServices));
+        Quarantine quarantine = new Quarantine(replica, nodeServices.diskProblems(), advice, memberLinks.channels());
+        ContentHashes hashes = DamageChecks.startHashChecks(node, replica, memberLinks, entries, fatalHandler);
+        startSequence.run("node port", () -> startNodePort(node, memberLinks, nodeServices, quarantine, hashes));
         startSequence.run(
                 "client ports",
                 () -> ClientApiWiring.start(
-                        node,
-                        clients,
-                        nodeServices,
-                        memberLinks.memberClients(),
-                        reloader,
-                        fatalHandler,
-                        replica::metrics));
+                        node, clients, nodeServices, memberLinks.channels(), reloader, fatalHandler, replica::metrics));
         shutdownStack.add("leadership", () -> transferLeadership(nodeServices));
         shutdownStack.add("readiness", nodeServices.readiness()::drain);
         startSequence.complete(node.metrics());
@@ -227,7 +215,7 @@ final class RegistryNode implements AutoCloseable {
                                                 ReplicaConfigs.storeOpener(
                                                         node.config().storage()),
                                                 fatalHandler),
-                                        memberLinks.calls(),
+                                        memberLinks.peerRpc(),
                                         entries,
                                         fatalHandler,
                                         node.clock()::millis)));
@@ -247,11 +235,11 @@ final class RegistryNode implements AutoCloseable {
         memberLinks.attach(replica, node.executor());
         MemberWatch memberWatch = shutdownStack.add(
                 "membership monitor",
-                MemberWatch.start(replica, memberLinks.directory(), memberLinks.calls(), fatalHandler));
-        shutdownStack.add("history monitor", new HistoryWatch(replica, memberLinks.calls(), fatalHandler).start());
+                MemberWatch.start(replica, memberLinks.directory(), memberLinks.channels(), fatalHandler));
+        shutdownStack.add("history monitor", new HistoryWatch(replica, memberLinks.channels(), fatalHandler).start());
         shutdownStack.add(
                 "rejoin task",
-                MemberRejoin.start(replica, replicaConfig, memberLinks.directory(), memberLinks.calls()));
+                MemberRejoin.start(replica, replicaConfig, memberLinks.directory(), memberLinks.channels()));
         shutdownStack.add(
                 "disk monitor",
                 new DiskWatch(
@@ -259,7 +247,7 @@ final class RegistryNode implements AutoCloseable {
                                 node::freeBytes,
                                 replica::compactionBytes,
                                 replica,
-                                memberLinks.calls(),
+                                memberLinks.channels(),
                                 node.liveNumber(
                                         "free disk check",
                                         currentConfig -> currentConfig.storage().freeCheckIntervalMs()))
@@ -271,16 +259,13 @@ final class RegistryNode implements AutoCloseable {
      * Starts the gRPC port for calls between members, the clock monitor and the renewal of this member's certificate.
      */
     private static void startNodePort(
-            NodeContext node, MemberLinks memberLinks, NodeServices nodeServices, List<BindableService> extraServices)
+            NodeContext node,
+            MemberLinks memberLinks,
+            NodeServices nodeServices,
+            Quarantine quarantine,
+            ContentHashes hashes)
             throws IOException {
         MemberRenewalHandler renewals = nodeServices.bootstrapping().renewalHandler(nodeServices.proposals());
-        List<BindableService> services = new ArrayList<>(extraServices);
-        services.add(new LeaseNodeService(nodeServices.leases()));
-        services.add(new AuthorityNodeService(nodeServices.authorities()));
-        services.add(new ReportNodeService(nodeServices.reports()));
-        services.add(new ClockNodeService(nodeServices.clocks()));
-        services.add(new MemberNodeService(
-                nodeServices.replica(), nodeServices.members(), nodeServices.upgrades(), renewals));
         node.shutdownStack()
                 .add(
                         "node port",
@@ -295,7 +280,7 @@ final class RegistryNode implements AutoCloseable {
                                 node.liveNumber(
                                         "checkpoint rate",
                                         currentConfig -> currentConfig.limits().checkpointBytesPerSecond()),
-                                services,
+                                MemberRpcs.services(nodeServices, renewals, quarantine, hashes),
                                 node.tracing(),
                                 node.clock(),
                                 node.executor()));
@@ -312,7 +297,7 @@ final class RegistryNode implements AutoCloseable {
                                 memberLinks.directory()::members,
                                 nodeServices.authorities(),
                                 renewals,
-                                memberLinks.calls(),
+                                memberLinks.channels(),
                                 node.clock()));
     }
 

@@ -5,12 +5,16 @@ import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.RecordedAuthorities;
 import io.meshkit.domain.policies.PolicyHandlers;
+import io.meshkit.internal.v1.AuthorityNodeServiceGrpc;
+import io.meshkit.internal.v1.FetchIssuingKeyRequest;
 import io.meshkit.internal.v1.IssuingKey;
+import io.meshkit.internal.v1.ReportAuthoritiesRequest;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.AuthorityKind;
@@ -55,7 +59,7 @@ public final class Authorities {
     private final Replica replica;
     private final Supplier<List<Member>> members;
     private final LocalAuthorities localAuthorities;
-    private final AuthorityCalls calls;
+    private final MemberCalls calls;
     private final AuthorityRecorder recorder;
     private final AtomicLong renewalTriggers = new AtomicLong();
     private volatile Optional<CurrentIssuer> memberIssuer = Optional.empty();
@@ -66,7 +70,7 @@ public final class Authorities {
             Replica replica,
             Supplier<List<Member>> members,
             LocalAuthorities localAuthorities,
-            AuthorityCalls calls) {
+            MemberCalls calls) {
         this.config = config;
         this.replica = replica;
         this.members = members;
@@ -133,7 +137,13 @@ public final class Authorities {
         if (member.equals(replica.self())) {
             localAuthorities.store(key);
         } else {
-            var unused = Waits.await(calls.storeKey(member, key, Math.max(1, deadline.remainingMs())), deadline);
+            var unused = Waits.await(
+                    calls.call(
+                            member,
+                            AuthorityNodeServiceGrpc.getStoreKeyMethod(),
+                            key,
+                            Math.max(1, deadline.remainingMs())),
+                    deadline);
         }
     }
 
@@ -165,7 +175,13 @@ public final class Authorities {
     private CompletableFuture<MemberAuthorities> requestReport(NodeId member, ReportMode mode, long timeoutMsMin) {
         boolean synchronize = mode == ReportMode.SYNCHRONIZE_FIRST;
         long timeoutMs = Math.max(timeoutMsMin, synchronize ? SYNCHRONIZE_TIMEOUT_MS : RPC_TIMEOUT_MS);
-        return calls.report(member, synchronize, timeoutMs)
+        return calls.call(
+                        member,
+                        AuthorityNodeServiceGrpc.getReportMethod(),
+                        ReportAuthoritiesRequest.newBuilder()
+                                .setSynchronize(synchronize)
+                                .build(),
+                        timeoutMs)
                 .exceptionally(failure -> MemberAuthorities.newBuilder()
                         .setNode(member.value())
                         .setError(String.valueOf(
@@ -250,7 +266,11 @@ public final class Authorities {
         for (NodeId holder : currentIssuer.get().holders()) {
             IssuingKey key;
             try {
-                key = Waits.await(calls.fetchKey(holder, kind.proto, RPC_TIMEOUT_MS), Deadline.inMs(RPC_TIMEOUT_MS));
+                FetchIssuingKeyRequest request =
+                        FetchIssuingKeyRequest.newBuilder().setKind(kind.proto).build();
+                key = Waits.await(
+                        calls.call(holder, AuthorityNodeServiceGrpc.getFetchKeyMethod(), request, RPC_TIMEOUT_MS),
+                        Deadline.inMs(RPC_TIMEOUT_MS));
             } catch (RegistryException e) {
                 LOG.debug("{} did not share the key of the {}: {}", holder, kind.displayName, e.getMessage());
                 continue;

@@ -7,6 +7,7 @@ import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
 import io.meshkit.server.rpc.RequestPreprocessors.Preprocessor;
 import io.meshkit.server.rpc.leader.LeaderProposals;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.NodeEndpoint;
 import io.meshkit.v1.PutIssuingPolicyRequest;
@@ -82,9 +83,8 @@ public final class BootstrapWiring {
      *
      * @param tls reloads the TLS files that a CA rotation changes
      */
-    public Authorities authorities(Replica replica, TlsWatcher tls, AuthorityCalls authorityCalls) {
-        return new Authorities(
-                config, replica, members, new LocalAuthorities(config, memberAuthority, tls), authorityCalls);
+    public Authorities authorities(Replica replica, TlsWatcher tls, MemberCalls calls) {
+        return new Authorities(config, replica, members, new LocalAuthorities(config, memberAuthority, tls), calls);
     }
 
     /** Creates the handler that renews the certificates of members. */

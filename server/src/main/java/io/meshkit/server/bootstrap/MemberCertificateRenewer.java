@@ -8,11 +8,13 @@ import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.JoinResponse;
@@ -69,7 +71,7 @@ final class MemberCertificateRenewer {
     private final Replica replica;
     private final Supplier<List<Member>> members;
     private final LocalRenewer localRenewer;
-    private final RenewalCalls renewalCalls;
+    private final MemberCalls calls;
     private final LongSupplier clockMs;
     private final DoubleSupplier random;
     private final Supplier<Optional<CurrentIssuer>> issuer;
@@ -96,7 +98,7 @@ final class MemberCertificateRenewer {
             Replica replica,
             Supplier<List<Member>> members,
             LocalRenewer localRenewer,
-            RenewalCalls renewalCalls,
+            MemberCalls calls,
             LongSupplier clockMs,
             DoubleSupplier random,
             Supplier<Optional<CurrentIssuer>> issuer) {
@@ -105,7 +107,7 @@ final class MemberCertificateRenewer {
         this.replica = replica;
         this.members = members;
         this.localRenewer = localRenewer;
-        this.renewalCalls = renewalCalls;
+        this.calls = calls;
         this.clockMs = clockMs;
         this.random = random;
         this.clientPort = new ClientPortCertificate(config, replica);
@@ -273,7 +275,8 @@ final class MemberCertificateRenewer {
             }
             try {
                 return Waits.await(
-                        renewalCalls.renew(member.id(), request, RPC_TIMEOUT_MS), Deadline.inMs(RPC_TIMEOUT_MS));
+                        calls.call(member.id(), MemberNodeServiceGrpc.getRenewMethod(), request, RPC_TIMEOUT_MS),
+                        Deadline.inMs(RPC_TIMEOUT_MS));
             } catch (RegistryException e) {
                 lastError = e;
             }

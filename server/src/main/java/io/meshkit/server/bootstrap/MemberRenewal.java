@@ -6,6 +6,7 @@ import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.clock.Pause;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.lifecycle.BackgroundLoop;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
@@ -42,7 +43,7 @@ public final class MemberRenewal implements AutoCloseable {
             Supplier<List<Member>> members,
             Authorities authorities,
             MemberRenewalHandler renewalHandler,
-            RenewalCalls renewalCalls,
+            MemberCalls calls,
             NodeClock clock) {
         MemberRenewal renewal = new MemberRenewal(
                 new MemberCertificateRenewer(
@@ -50,7 +51,7 @@ public final class MemberRenewal implements AutoCloseable {
                         replica,
                         members,
                         renewalHandler::renew,
-                        renewalCalls,
+                        calls,
                         clock::millis,
                         () -> ThreadLocalRandom.current().nextDouble(),
                         authorities::memberIssuer),

@@ -1,10 +1,15 @@
 package io.meshkit.server.clocksync;
 
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.ClockNodeServiceGrpc;
 import io.meshkit.internal.v1.ClockReading;
+import io.meshkit.internal.v1.ReadClockRequest;
+import io.meshkit.internal.v1.SetClockRequest;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -13,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param voters supplies the current voters, which may or may not include this node
  */
-public record MemberClocks(NodeId self, CheckedClock clock, Supplier<Set<NodeId>> voters, ClockCalls calls) {
+public record MemberClocks(NodeId self, CheckedClock clock, Supplier<Set<NodeId>> voters, MemberCalls calls) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberClocks.class);
     private static final long RPC_TIMEOUT_MS = 2_000;
     /**
@@ -60,7 +64,7 @@ public record MemberClocks(NodeId self, CheckedClock clock, Supplier<Set<NodeId>
         Set<NodeId> targets = voters.get();
         long startNanos = clock.nanos();
         Map<NodeId, ClockReading> otherReadings =
-                callOthers(targets, member -> calls.readClock(member, RPC_TIMEOUT_MS));
+                callOthers(targets, ClockNodeServiceGrpc.getReadMethod(), ReadClockRequest.getDefaultInstance());
         ClockReading localReading = localReading();
         return new ClockReadings(
                 self, localReading, clock.nanos() - startNanos > ROUND_NANOS_MAX ? Map.of() : otherReadings, targets);
@@ -70,19 +74,22 @@ public record MemberClocks(NodeId self, CheckedClock clock, Supplier<Set<NodeId>
     List<NodeId> setAll(long timeMs) {
         set(timeMs);
         Set<NodeId> targets = voters.get();
-        Set<NodeId> respondedMembers = callOthers(targets, member -> calls.setClock(member, timeMs, RPC_TIMEOUT_MS))
+        Set<NodeId> respondedMembers = callOthers(
+                        targets,
+                        ClockNodeServiceGrpc.getSetMethod(),
+                        SetClockRequest.newBuilder().setTimeMs(timeMs).build())
                 .keySet();
         return targets.stream()
                 .filter(member -> !member.equals(self) && !respondedMembers.contains(member))
                 .toList();
     }
 
-    private Map<NodeId, ClockReading> callOthers(
-            Set<NodeId> members, Function<NodeId, CompletableFuture<ClockReading>> call) {
+    private <Q> Map<NodeId, ClockReading> callOthers(
+            Set<NodeId> members, MethodDescriptor<Q, ClockReading> method, Q request) {
         Map<NodeId, CompletableFuture<ClockReading>> pendingCalls = new LinkedHashMap<>();
         members.stream()
                 .filter(member -> !member.equals(self))
-                .forEach(member -> pendingCalls.put(member, call.apply(member)));
+                .forEach(member -> pendingCalls.put(member, calls.call(member, method, request, RPC_TIMEOUT_MS)));
         Map<NodeId, ClockReading> readings = new LinkedHashMap<>();
         pendingCalls.forEach((member, future) -> {
             try {

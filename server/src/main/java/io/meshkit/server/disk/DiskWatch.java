@@ -1,10 +1,14 @@
 package io.meshkit.server.disk;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.CurrentTermRequest;
+import io.meshkit.internal.v1.CurrentTermResponse;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.clock.Pause;
 import io.meshkit.server.lifecycle.BackgroundLoop;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -24,7 +28,7 @@ public final class DiskWatch {
     private final LongSupplier freeBytes;
     private final LongSupplier compactionBytes;
     private final Replica replica;
-    private final DiskCalls calls;
+    private final MemberCalls calls;
     private final LongSupplier intervalMs;
 
     /**
@@ -37,7 +41,7 @@ public final class DiskWatch {
             LongSupplier freeBytes,
             LongSupplier compactionBytes,
             Replica replica,
-            DiskCalls calls,
+            MemberCalls calls,
             LongSupplier intervalMs) {
         this.gate = gate;
         this.freeBytes = freeBytes;
@@ -73,7 +77,12 @@ public final class DiskWatch {
         List<NodeId> voters = replica.membership().voterIds();
         List<CompletableFuture<Boolean>> responses = voters.stream()
                 .filter(voter -> !voter.equals(replica.self()))
-                .map(voter -> calls.isDiskLow(voter, RPC_TIMEOUT_MS))
+                .map(voter -> calls.call(
+                                voter,
+                                NodeServiceGrpc.getCurrentTermMethod(),
+                                CurrentTermRequest.getDefaultInstance(),
+                                RPC_TIMEOUT_MS)
+                        .thenApply(CurrentTermResponse::getDiskLow))
                 .toList();
         int membersWithSpace = gate.isLow() ? 0 : 1;
         int membersWithLowDisk = 0;

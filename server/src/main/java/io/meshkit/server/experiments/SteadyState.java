@@ -1,14 +1,16 @@
 package io.meshkit.server.experiments;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.members.Roster;
-import io.meshkit.server.rpc.LeadershipTransfer;
 import io.meshkit.server.rpc.status.QuorumStatus;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.ExperimentPlan;
+import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * voters, and the other voters are reachable, ready, and pass those of their health probes that are tagged
  * {@code steady}. It queries each member's status. Thread-safe; blocks.
  */
-public record SteadyState(Replica replica, QuorumStatus localStatus, LeadershipTransfer.MemberCalls members) {
+public record SteadyState(Replica replica, QuorumStatus localStatus, MemberCalls calls) {
     private static final long RPC_TIMEOUT_MS = 2_000;
 
     /**
@@ -65,7 +67,11 @@ public record SteadyState(Replica replica, QuorumStatus localStatus, LeadershipT
                         node.value(),
                         node.equals(replica.self())
                                 ? CompletableFuture.completedFuture(localStatus.get(deadline))
-                                : members.status(node, deadline.remainingMs())));
+                                : calls.call(
+                                        node,
+                                        NodeServiceGrpc.getStatusMethod(),
+                                        GetQuorumStatusRequest.getDefaultInstance(),
+                                        deadline.remainingMs())));
         List<GetQuorumStatusResponse> statuses = new ArrayList<>();
         for (Map.Entry<String, CompletableFuture<GetQuorumStatusResponse>> entry : pendingStatuses.entrySet()) {
             try {

@@ -3,7 +3,9 @@ package io.meshkit.server.internode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ForwardBatchRequest;
 import io.meshkit.internal.v1.ForwardBatchResponse;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -30,14 +32,6 @@ final class ForwardBatches {
     /** The maximum size of a batched command. A larger one must be forwarded alone. */
     static final int COMMAND_BYTES_MAX = 16 << 10;
 
-    /** The maximum response size, which allows each outcome to be as large as in a call of its own. */
-    static final int RESPONSE_BYTES_MAX = COMMANDS_MAX * NodeService.MESSAGE_BYTES_MAX;
-
-    @FunctionalInterface
-    interface BatchSender {
-        CompletableFuture<ForwardBatchResponse> forward(NodeId leader, ForwardBatchRequest request, long timeoutMs);
-    }
-
     private record Target(NodeId leader, long term) {}
 
     private record PendingCommand(Command command, long deadlineAtMs, long lingerUntilMs) {}
@@ -48,20 +42,20 @@ final class ForwardBatches {
         long sendAtMs = Long.MAX_VALUE;
     }
 
-    private final BatchSender sender;
+    private final MemberCalls calls;
     private final LongSupplier monotonicMs;
     private final LongFunction<Executor> delayedExecutor;
     private final Map<Target, Batch> openBatches = new HashMap<>();
 
-    ForwardBatches(BatchSender sender) {
+    ForwardBatches(MemberCalls calls) {
         this(
-                sender,
+                calls,
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                 ms -> CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS, Thread::startVirtualThread));
     }
 
-    ForwardBatches(BatchSender sender, LongSupplier monotonicMs, LongFunction<Executor> delayedExecutor) {
-        this.sender = sender;
+    ForwardBatches(MemberCalls calls, LongSupplier monotonicMs, LongFunction<Executor> delayedExecutor) {
+        this.calls = calls;
         this.monotonicMs = monotonicMs;
         this.delayedExecutor = delayedExecutor;
     }
@@ -106,13 +100,14 @@ final class ForwardBatches {
                     .setTimeoutMs(remainingMs)
                     .setLingerMs(Math.max(0, pending.lingerUntilMs() - now)));
         }
-        var unused = sender.forward(target.leader(), request.build(), timeoutMs).whenComplete((response, failure) -> {
-            if (failure == null) {
-                batch.response.complete(response);
-            } else {
-                batch.response.completeExceptionally(Waits.asRegistryException(failure));
-            }
-        });
+        var unused = calls.call(target.leader(), NodeServiceGrpc.getForwardBatchMethod(), request.build(), timeoutMs)
+                .whenComplete((response, failure) -> {
+                    if (failure == null) {
+                        batch.response.complete(response);
+                    } else {
+                        batch.response.completeExceptionally(Waits.asRegistryException(failure));
+                    }
+                });
     }
 
     private static CommandOutcome outcome(ForwardBatchResponse.Result result) {

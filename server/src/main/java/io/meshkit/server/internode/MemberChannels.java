@@ -8,9 +8,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.CurrentTermRequest;
+import io.meshkit.internal.v1.ForwardBatchRequest;
 import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.members.MemberDirectory;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * from which nothing has arrived for 0.5 s is pinged, and after 2.5 s its channel is replaced, which fails the calls in
  * progress. gRPC's own keep-alive is too slow for that, because its minimum interval is 10 s. Thread-safe.
  */
-public final class MemberChannels implements AutoCloseable {
+public final class MemberChannels implements MemberCalls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberChannels.class);
 
     /** The check interval. Each check also resets gRPC's reconnect backoff, which would grow to minutes. */
@@ -40,6 +42,10 @@ public final class MemberChannels implements AutoCloseable {
 
     /** A new connection gets longer, because a busy member would otherwise never finish its handshake. */
     private static final int CHECKS_FOR_HANDSHAKE = 40;
+
+    /** Each outcome in a batch may be as large as in a call of its own. */
+    private static final CallOptions BATCH_OPTIONS =
+            CallOptions.DEFAULT.withMaxInboundMessageSize(ForwardBatches.COMMANDS_MAX * NodeService.MESSAGE_BYTES_MAX);
 
     private final MemberDirectory directory;
     private final MemberTls tls;
@@ -116,13 +122,9 @@ public final class MemberChannels implements AutoCloseable {
         return link.channel();
     }
 
-    /** Makes a unary call to the member. The future fails only with RegistryException. */
-    <Q, R> CompletableFuture<R> call(NodeId member, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
-        return call(member, method, request, timeoutMs, CallOptions.DEFAULT);
-    }
-
-    <Q, R> CompletableFuture<R> call(
-            NodeId member, MethodDescriptor<Q, R> method, Q request, long timeoutMs, CallOptions options) {
+    @Override
+    public <Q, R> CompletableFuture<R> call(NodeId member, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        CallOptions options = request instanceof ForwardBatchRequest ? BATCH_OPTIONS : CallOptions.DEFAULT;
         try {
             return UnaryCalls.call(
                     member,

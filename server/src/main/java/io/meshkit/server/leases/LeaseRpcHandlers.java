@@ -2,11 +2,13 @@ package io.meshkit.server.leases;
 
 import com.google.protobuf.Message;
 import io.grpc.Context;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.internal.v1.LeaseNodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
@@ -14,6 +16,7 @@ import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.Rpc;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.GetLeaseSummaryRequest;
 import io.meshkit.v1.GetLeaseSummaryResponse;
@@ -49,7 +52,7 @@ public final class LeaseRpcHandlers {
 
     private final NodeId self;
     private final LeaderLeaseHandler leaderHandler;
-    private final LeaseCalls calls;
+    private final MemberCalls calls;
     private final LeaderRetry retry;
     private final LeaseAuthorizer authorizer;
     private final KeepAliveBatches batches;
@@ -57,7 +60,7 @@ public final class LeaseRpcHandlers {
     public LeaseRpcHandlers(
             Replica replica,
             LeaderLeaseHandler leaderHandler,
-            LeaseCalls calls,
+            MemberCalls calls,
             LeaderRetry retry,
             LeaseAuthorizer authorizer) {
         this.self = replica.self();
@@ -68,7 +71,7 @@ public final class LeaseRpcHandlers {
         this.batches = new KeepAliveBatches(
                 (leader, request, timeoutMs) -> leader.equals(self)
                         ? CompletableFuture.completedFuture(leaderHandler.keepAlive(request, Deadline.inMs(timeoutMs)))
-                        : calls.keepAlive(leader, request, timeoutMs),
+                        : calls.call(leader, LeaseNodeServiceGrpc.getKeepAliveMethod(), request, timeoutMs),
                 ids -> needingLoggedRenewal(ids, replica));
     }
 
@@ -143,7 +146,8 @@ public final class LeaseRpcHandlers {
                 () -> callLeader(
                         deadline,
                         () -> leaderHandler.list(request, deadline),
-                        (leader, timeoutMs) -> calls.list(leader, request, timeoutMs)));
+                        LeaseNodeServiceGrpc.getListMethod(),
+                        request));
         return ListLeasesResponse.newBuilder()
                 .addAllLeases(LeaseAuthorizer.hideUnchecked(response.getLeasesList(), uncheckedIds))
                 .build();
@@ -170,8 +174,7 @@ public final class LeaseRpcHandlers {
     /** Returns the leader's summary of the leases. */
     public GetLeaseSummaryResponse summary(Deadline deadline) {
         GetLeaseSummaryRequest request = GetLeaseSummaryRequest.getDefaultInstance();
-        return callLeader(
-                deadline, leaderHandler::summary, (leader, timeoutMs) -> calls.summary(leader, request, timeoutMs));
+        return callLeader(deadline, leaderHandler::summary, LeaseNodeServiceGrpc.getSummaryMethod(), request);
     }
 
     private Message releaseExpiryGuard(ReleaseExpiryGuardRequest request, Principal principal, Deadline deadline) {
@@ -190,20 +193,17 @@ public final class LeaseRpcHandlers {
         return callLeader(
                 deadline,
                 () -> leaderHandler.release(attributedRequest),
-                (leader, timeoutMs) -> calls.release(leader, attributedRequest, timeoutMs));
+                LeaseNodeServiceGrpc.getReleaseMethod(),
+                attributedRequest);
     }
 
-    @FunctionalInterface
-    private interface RemoteCall<R> {
-        CompletableFuture<R> call(NodeId leader, long deadlineMs);
-    }
-
-    private <R extends Message> R callLeader(Deadline deadline, Supplier<R> localCall, RemoteCall<R> remoteCall) {
+    private <Q, R> R callLeader(Deadline deadline, Supplier<R> localCall, MethodDescriptor<Q, R> method, Q request) {
         return retry.run(
                 deadline,
                 attempt -> attempt.leader().equals(self)
                         ? localCall.get()
-                        : attempt.await(remoteCall.call(attempt.leader(), Math.max(1, deadline.remainingMs()))));
+                        : attempt.await(
+                                calls.call(attempt.leader(), method, request, Math.max(1, deadline.remainingMs()))));
     }
 
     private static void checkIds(List<Long> ids) {

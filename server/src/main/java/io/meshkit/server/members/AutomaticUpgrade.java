@@ -6,18 +6,18 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.PositionTokens;
 import io.meshkit.internal.v1.FinalizeRequest;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.lifecycle.BackgroundLoop;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FinalizeUpgradeRequest;
-import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.MutationOptions;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,23 +35,17 @@ public final class AutomaticUpgrade implements AutoCloseable {
     private final Replica replica;
     private final String clusterId;
     private final Upgrades upgrades;
-    private final Finalizer finalizer;
+    private final MemberCalls calls;
     private final BackgroundLoop loop = new BackgroundLoop("automatic-upgrade", this::step);
 
     private volatile Optional<RegistryException> obstacle = Optional.empty();
 
-    /** Asks another member, which leads, to finalize the upgrade. */
-    public interface Finalizer {
-        CompletableFuture<FinalizeUpgradeResponse> finalizeUpgrade(
-                NodeId leader, FinalizeRequest request, long timeoutMs);
-    }
-
     /** Creates the task without starting it. */
-    public AutomaticUpgrade(Replica replica, String clusterId, Upgrades upgrades, Finalizer finalizer) {
+    public AutomaticUpgrade(Replica replica, String clusterId, Upgrades upgrades, MemberCalls calls) {
         this.replica = replica;
         this.clusterId = clusterId;
         this.upgrades = upgrades;
-        this.finalizer = finalizer;
+        this.calls = calls;
     }
 
     public AutomaticUpgrade start() {
@@ -122,7 +116,10 @@ public final class AutomaticUpgrade implements AutoCloseable {
                     .setPrincipal(PRINCIPAL)
                     .setRequest(FinalizeUpgradeRequest.newBuilder().setOptions(options))
                     .build();
-            Waits.await(finalizer.finalizeUpgrade(leader.get(), request, PROPOSAL_TIMEOUT_MS), deadline);
+            Waits.await(
+                    calls.call(
+                            leader.get(), MemberNodeServiceGrpc.getFinishUpgradeMethod(), request, PROPOSAL_TIMEOUT_MS),
+                    deadline);
         } else {
             // The leader runs this version, and does it by itself.
             return;

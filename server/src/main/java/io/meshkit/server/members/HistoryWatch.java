@@ -1,6 +1,8 @@
 package io.meshkit.server.members;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
+import io.meshkit.internal.v1.MembersRequest;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.Member;
@@ -8,6 +10,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.lifecycle.BackgroundLoop;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -94,7 +97,13 @@ public final class HistoryWatch {
 
     /** Fetches the member's journal hash at the revision, or at its newest revision if that is older. */
     private MembersResponse fetchHistory(NodeId member, long revision) {
-        return Waits.await(calls.history(member, revision, RPC_TIMEOUT_MS), Deadline.inMs(RPC_TIMEOUT_MS));
+        return Waits.await(
+                calls.call(
+                        member,
+                        MemberNodeServiceGrpc.getMembersMethod(),
+                        MembersRequest.newBuilder().setRevision(revision).build(),
+                        RPC_TIMEOUT_MS),
+                Deadline.inMs(RPC_TIMEOUT_MS));
     }
 
     /** Returns true if the hashes match, or if one side has compacted the entry. */

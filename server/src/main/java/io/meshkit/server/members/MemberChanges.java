@@ -5,12 +5,17 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.ChangeMembersRequest;
+import io.meshkit.internal.v1.CurrentTermRequest;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
+import io.meshkit.internal.v1.MembersRequest;
 import io.meshkit.internal.v1.MembersResponse;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.QuorumChange;
@@ -215,8 +220,13 @@ public final class MemberChanges {
         directory.addReportedMembers(List.of(QuorumMembers.toProto(joiningMember)));
         MembersResponse response;
         try {
-            response =
-                    Waits.await(calls.members(joiningMember.id(), PROBE_TIMEOUT_MS), Deadline.inMs(PROBE_TIMEOUT_MS));
+            response = Waits.await(
+                    calls.call(
+                            joiningMember.id(),
+                            MemberNodeServiceGrpc.getMembersMethod(),
+                            MembersRequest.getDefaultInstance(),
+                            PROBE_TIMEOUT_MS),
+                    Deadline.inMs(PROBE_TIMEOUT_MS));
         } catch (RegistryException e) {
             throw RegistryException.precondition(
                     joiningMember.id() + " does not answer at "
@@ -412,7 +422,12 @@ public final class MemberChanges {
     private CompletableFuture<Boolean> isReachable(NodeId node) {
         return node.equals(replica.self())
                 ? CompletableFuture.completedFuture(true)
-                : calls.currentTerm(node, PROBE_TIMEOUT_MS).handle((term, failure) -> failure == null);
+                : calls.call(
+                                node,
+                                NodeServiceGrpc.getCurrentTermMethod(),
+                                CurrentTermRequest.getDefaultInstance(),
+                                PROBE_TIMEOUT_MS)
+                        .handle((term, failure) -> failure == null);
     }
 
     private void recordState(Requester requester, Member member, State state) {

@@ -2,11 +2,13 @@ package io.meshkit.server.members;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.GreetRequest;
+import io.meshkit.internal.v1.GreetResponse;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
+import io.meshkit.internal.v1.MembersRequest;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
-import io.meshkit.raft.GreetingReply;
-import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaConfig;
@@ -14,6 +16,7 @@ import io.meshkit.raft.StartupException;
 import io.meshkit.raft.identity.DamagedCopies;
 import io.meshkit.raft.identity.LostData;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.internal.files.FileErrors;
@@ -119,7 +122,8 @@ public final class MemberRejoin implements AutoCloseable {
             return Optional.empty();
         }
         return announceNoData().stream()
-                .flatMap(reply -> reply.objection().stream())
+                .map(GreetResponse::getObjection)
+                .filter(text -> !text.isEmpty())
                 .findFirst()
                 .map(objection -> "its data directory " + config.directory()
                         + " is empty, but the other members report that it has run before");
@@ -129,12 +133,16 @@ public final class MemberRejoin implements AutoCloseable {
      * Greets the other members with an empty list of earlier starts (incarnations), which tells them that this member
      * has no data. A member that remembers an earlier start replies with an objection.
      */
-    private List<GreetingReply> announceNoData() throws StartupException {
-        List<CompletableFuture<GreetingReply>> pendingReplies = memberDirectory.otherNodes().stream()
-                .map(node -> calls.greet(node, Incarnations.empty(0), RPC_TIMEOUT_MS))
+    private List<GreetResponse> announceNoData() throws StartupException {
+        List<CompletableFuture<GreetResponse>> pendingReplies = memberDirectory.otherNodes().stream()
+                .map(node -> calls.call(
+                        node,
+                        MemberNodeServiceGrpc.getGreetMethod(),
+                        GreetRequest.getDefaultInstance(),
+                        RPC_TIMEOUT_MS))
                 .toList();
-        List<GreetingReply> replies = new ArrayList<>();
-        for (CompletableFuture<GreetingReply> reply : pendingReplies) {
+        List<GreetResponse> replies = new ArrayList<>();
+        for (CompletableFuture<GreetResponse> reply : pendingReplies) {
             try {
                 replies.add(reply.join());
             } catch (CompletionException e) {
@@ -172,7 +180,8 @@ public final class MemberRejoin implements AutoCloseable {
                 reason = String.valueOf(e.getMessage());
             }
             reason = announceNoData().stream()
-                    .flatMap(reply -> reply.lostMajority().stream())
+                    .map(GreetResponse::getLostMajority)
+                    .filter(text -> !text.isEmpty())
                     .findFirst()
                     .orElse(reason);
             logWaiting(reason);
@@ -207,7 +216,8 @@ public final class MemberRejoin implements AutoCloseable {
                 .setAbsentSince(removalIndex)
                 .setSelf(self)
                 .build();
-        CompletableFuture<ReturnResponse> response = calls.rejoin(leader, request, REJOIN_TIMEOUT_MS);
+        CompletableFuture<ReturnResponse> response =
+                calls.call(leader, MemberNodeServiceGrpc.getReturnMethod(), request, REJOIN_TIMEOUT_MS);
         return Waits.await(response, Deadline.inMs(REJOIN_TIMEOUT_MS)).getAbsentSince();
     }
 
@@ -220,8 +230,13 @@ public final class MemberRejoin implements AutoCloseable {
         List<String> failures = new ArrayList<>();
         for (NodeId node : memberDirectory.otherNodes()) {
             try {
-                MembersResponse response =
-                        Waits.await(calls.members(node, RPC_TIMEOUT_MS), Deadline.inMs(RPC_TIMEOUT_MS));
+                MembersResponse response = Waits.await(
+                        calls.call(
+                                node,
+                                MemberNodeServiceGrpc.getMembersMethod(),
+                                MembersRequest.getDefaultInstance(),
+                                RPC_TIMEOUT_MS),
+                        Deadline.inMs(RPC_TIMEOUT_MS));
                 MemberWatch.requireNotRemoved(new NodeId(self.getNode()), response);
                 memberDirectory.addReportedMembers(response.getMembersList());
                 if (!response.getLeader().isEmpty() && !response.getLeader().equals(self.getNode())) {

@@ -4,11 +4,13 @@ import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ChangeMembersRequest;
 import io.meshkit.internal.v1.FinalizeRequest;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.FinalizeUpgradeRequest;
@@ -55,7 +57,13 @@ public record MemberRpcHandlers(
             return membershipHandler.list();
         }
         try {
-            return Waits.await(calls.list(leader, deadline.remainingMs()), deadline);
+            return Waits.await(
+                    calls.call(
+                            leader,
+                            MemberNodeServiceGrpc.getListMethod(),
+                            ListQuorumMembersRequest.getDefaultInstance(),
+                            deadline.remainingMs()),
+                    deadline);
         } catch (RegistryException e) {
             // The leader did not respond. Fall back to this node's view, because operators need the list most during an
             // outage.
@@ -72,7 +80,11 @@ public record MemberRpcHandlers(
                 deadline,
                 attempt -> attempt.leader().equals(replica.self())
                         ? upgrades.finalizeUpgrade(request, deadline)
-                        : attempt.await(calls.finalizeUpgrade(attempt.leader(), request, deadline.remainingMs())));
+                        : attempt.await(calls.call(
+                                attempt.leader(),
+                                MemberNodeServiceGrpc.getFinishUpgradeMethod(),
+                                request,
+                                deadline.remainingMs())));
     }
 
     private Message change(ChangeMembersRequest.Builder change, Deadline deadline) {
@@ -81,6 +93,10 @@ public record MemberRpcHandlers(
                 deadline,
                 attempt -> attempt.leader().equals(replica.self())
                         ? membershipHandler.change(request, deadline)
-                        : attempt.await(calls.change(attempt.leader(), request, deadline.remainingMs())));
+                        : attempt.await(calls.call(
+                                attempt.leader(),
+                                MemberNodeServiceGrpc.getChangeMethod(),
+                                request,
+                                deadline.remainingMs())));
     }
 }

@@ -1,6 +1,8 @@
 package io.meshkit.server.members;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
+import io.meshkit.internal.v1.MembersRequest;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
@@ -8,6 +10,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.raft.StartupException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.QuorumMemberRecord.State;
 import java.nio.file.Files;
@@ -164,7 +167,11 @@ public final class MemberWatch implements AutoCloseable {
     private static List<MembersResponse> queryMembers(MemberDirectory directory, MemberCalls calls) {
         Set<NodeId> otherNodes = directory.otherNodes();
         List<CompletableFuture<MembersResponse>> pendingResponses = otherNodes.stream()
-                .map(node -> calls.members(node, RPC_TIMEOUT_MS))
+                .map(node -> calls.call(
+                        node,
+                        MemberNodeServiceGrpc.getMembersMethod(),
+                        MembersRequest.getDefaultInstance(),
+                        RPC_TIMEOUT_MS))
                 .toList();
         List<MembersResponse> responses = new ArrayList<>();
         Deadline deadline = Deadline.inMs(RPC_TIMEOUT_MS);

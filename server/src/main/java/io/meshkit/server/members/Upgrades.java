@@ -5,11 +5,14 @@ import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.FinalizeRequest;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
+import io.meshkit.internal.v1.MembersRequest;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.FinalizeUpgradeResponse;
@@ -20,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 
 /**
  * Finalizes a rolling upgrade on the Raft leader, by raising the quorum's feature level to the highest one that all
@@ -32,19 +34,17 @@ public final class Upgrades {
     private static final long PROPOSAL_TIMEOUT_MS = 10_000;
 
     private final Replica replica;
-    private final BiFunction<NodeId, Long, CompletableFuture<MembersResponse>> queryMember;
+    private final MemberCalls calls;
     private final String version;
 
     /**
      * Creates the finalizer.
      *
-     * @param queryMember queries a member's version and feature level, with a timeout in ms
      * @param version this node's software version
      */
-    public Upgrades(
-            Replica replica, BiFunction<NodeId, Long, CompletableFuture<MembersResponse>> queryMember, String version) {
+    public Upgrades(Replica replica, MemberCalls calls, String version) {
         this.replica = replica;
-        this.queryMember = queryMember;
+        this.calls = calls;
         this.version = version;
     }
 
@@ -90,15 +90,21 @@ public final class Upgrades {
     record Support(int commonLevel, List<String> problems) {}
 
     Support askMembers(int wantedLevel) {
-        Map<NodeId, CompletableFuture<MembersResponse>> calls = new LinkedHashMap<>();
+        Map<NodeId, CompletableFuture<MembersResponse>> responses = new LinkedHashMap<>();
         for (Member member : Roster.of(replica).members()) {
             if (!member.id().equals(replica.self())) {
-                calls.put(member.id(), queryMember.apply(member.id(), RPC_TIMEOUT_MS));
+                responses.put(
+                        member.id(),
+                        calls.call(
+                                member.id(),
+                                MemberNodeServiceGrpc.getMembersMethod(),
+                                MembersRequest.getDefaultInstance(),
+                                RPC_TIMEOUT_MS));
             }
         }
         int commonLevel = FeatureLevel.NEWEST;
         List<String> problems = new ArrayList<>();
-        for (Map.Entry<NodeId, CompletableFuture<MembersResponse>> member : calls.entrySet()) {
+        for (Map.Entry<NodeId, CompletableFuture<MembersResponse>> member : responses.entrySet()) {
             try {
                 MembersResponse response = Waits.await(member.getValue(), Deadline.inMs(RPC_TIMEOUT_MS));
                 int supportedLevel = FeatureLevel.ofMember(response.getFeatureLevelMax());

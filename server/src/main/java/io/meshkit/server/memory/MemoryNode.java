@@ -1,7 +1,11 @@
 package io.meshkit.server.memory;
 
+import io.grpc.MethodDescriptor;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateReset;
 import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.memory.MemoryReplica;
@@ -15,6 +19,7 @@ import io.meshkit.server.members.QuorumMembers;
 import io.meshkit.server.observe.EntryMetrics;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.wiring.AppliedEntries;
 import io.meshkit.server.wiring.ClientApiWiring;
 import io.meshkit.server.wiring.ClientState;
@@ -29,6 +34,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The single-node, in-memory registry that application tests run against. It serves the same client API
@@ -36,6 +42,18 @@ import java.util.Optional;
  * its clock. Clients may call it concurrently, but its own methods are not thread-safe.
  */
 public final class MemoryNode implements AutoCloseable {
+
+    private static final MemberCalls NO_MEMBERS = new MemberCalls() {
+        @Override
+        public <Q, R> CompletableFuture<R> call(
+                NodeId member, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+            return CompletableFuture.failedFuture(RegistryException.of(
+                    ErrorCode.NO_LEADER,
+                    member + " cannot be reached, because an in-memory registry has only one node",
+                    "Use a quorum of several nodes for this operation. To start one locally, run: omnirelay"
+                            + " quorum up"));
+        }
+    };
     private static final long READY_TIMEOUT_NANOS = Duration.ofSeconds(100).toNanos();
 
     private final ShutdownStack shutdownStack;
@@ -108,12 +126,12 @@ public final class MemoryNode implements AutoCloseable {
         ClientState clientState = ClientState.create(node, replica, entries);
         // There are no other members to call, and Optional::empty reports no replica problem.
         NodeServices nodeServices = NodeServices.create(
-                replica, node, clientState, directory, NoMemberClients.CLIENTS, node.diskGate(), Optional::empty);
+                replica, node, clientState, directory, NO_MEMBERS, node.diskGate(), Optional::empty);
         ClientApiWiring.start(
                 node,
                 clientState,
                 nodeServices,
-                NoMemberClients.CLIENTS,
+                NO_MEMBERS,
                 Reloader.none(node.liveConfig(), clock),
                 FatalHandler.HALT,
                 Map::of);

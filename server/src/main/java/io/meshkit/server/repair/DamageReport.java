@@ -1,7 +1,10 @@
 package io.meshkit.server.repair;
 
+import io.meshkit.internal.v1.RepairNodeServiceGrpc;
+import io.meshkit.internal.v1.ReportDamageRequest;
 import io.meshkit.internal.v1.ReportDamageResponse;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.v1.DiskProblem;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -16,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * @param path the damaged file or directory
  * @param finding a description of the damage
  */
-public record DamageReport(NodeId self, String path, String finding, RepairCalls calls) {
+public record DamageReport(NodeId self, String path, String finding, MemberCalls calls) {
 
     private static final long TIMEOUT_MS = 1_000;
 
@@ -40,7 +43,13 @@ public record DamageReport(NodeId self, String path, String finding, RepairCalls
         for (NodeId member : members) {
             pendingResponses.put(
                     member,
-                    calls.report(member, toDiskProblem(nextSteps), TIMEOUT_MS)
+                    calls.call(
+                                    member,
+                                    RepairNodeServiceGrpc.getReportDamageMethod(),
+                                    ReportDamageRequest.newBuilder()
+                                            .setProblem(toDiskProblem(nextSteps))
+                                            .build(),
+                                    TIMEOUT_MS)
                             .handle((response, failure) -> Optional.ofNullable(response)));
         }
         Map<NodeId, ReportDamageResponse> responses = new LinkedHashMap<>();

@@ -6,6 +6,7 @@ import io.meshkit.raft.StartupException;
 import io.meshkit.raft.identity.DamagedCopies;
 import io.meshkit.server.members.MemberDirectory;
 import io.meshkit.server.members.MemberRejoin;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,9 +37,9 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
     private final DamagedCopies damagedCopies;
     private final MemberDirectory members;
     private final RepairAdvice advice;
-    private final RepairCalls calls;
+    private final MemberCalls calls;
 
-    public DamagedMember(ReplicaConfig config, MemberDirectory members, RepairAdvice advice, RepairCalls calls) {
+    public DamagedMember(ReplicaConfig config, MemberDirectory members, RepairAdvice advice, MemberCalls calls) {
         this.config = config;
         this.damagedCopies = new DamagedCopies(config.directory());
         this.members = members;
@@ -97,7 +98,8 @@ public final class DamagedMember implements MemberRejoin.Preconditions {
 
     private void reportUntilStopped(DamageReport report) throws StartupException {
         String nextSteps = "The member has replaced its data " + REPAIRS_PER_DAY_MAX + " times within a day, and stays"
-                + " down. If a majority is serving without it, stop it, replace its disk, and start it with an empty data directory";
+                + " down. If a majority is serving without it, stop it, replace its disk, and start it with an empty"
+                + " data directory";
         LOG.error("CORRUPTION: {}. {}", report.finding(), nextSteps);
         try {
             while (true) {

@@ -10,6 +10,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.disk.DiskProblems;
 import io.meshkit.server.members.Roster;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.v1.DiskProblem;
@@ -39,11 +40,11 @@ public final class Quarantine {
     private final Replica replica;
     private final DiskProblems problems;
     private final RepairAdvice advice;
-    private final RepairCalls calls;
+    private final MemberCalls calls;
     /** True while this member may be about to discard its data, so that others must not count on its vote. */
     private volatile boolean isLeaving;
 
-    public Quarantine(Replica replica, DiskProblems problems, RepairAdvice advice, RepairCalls calls) {
+    public Quarantine(Replica replica, DiskProblems problems, RepairAdvice advice, MemberCalls calls) {
         this.advice = advice;
         this.replica = replica;
         this.problems = problems;

@@ -10,6 +10,7 @@ import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.internal.v1.ReadReportsRequest;
 import io.meshkit.internal.v1.ReadReportsResponse;
+import io.meshkit.internal.v1.ReportNodeServiceGrpc;
 import io.meshkit.internal.v1.StoreReportsRequest;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
@@ -22,6 +23,7 @@ import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.Reads;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigInstance;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public record ReportHandlers(
         NodeId self,
         LeaderReports leaderReports,
-        ReportCalls calls,
+        MemberCalls calls,
         LeaderRetry retry,
         Reads reads,
         AccessState access,
@@ -86,7 +88,11 @@ public record ReportHandlers(
                 deadline,
                 attempt -> attempt.leader().equals(self)
                         ? leaderReports.store(storeRequest)
-                        : attempt.await(calls.storeReports(attempt.leader(), storeRequest, deadline.remainingMs())));
+                        : attempt.await(calls.call(
+                                attempt.leader(),
+                                ReportNodeServiceGrpc.getStoreReportsMethod(),
+                                storeRequest,
+                                deadline.remainingMs())));
     }
 
     private GetConfigStatusResponse status(GetConfigStatusRequest request, Principal principal, Deadline deadline) {
@@ -117,7 +123,11 @@ public record ReportHandlers(
                 deadline,
                 attempt -> attempt.leader().equals(self)
                         ? leaderReports.read(readRequest)
-                        : attempt.await(calls.readReports(attempt.leader(), readRequest, deadline.remainingMs())));
+                        : attempt.await(calls.call(
+                                attempt.leader(),
+                                ReportNodeServiceGrpc.getReadReportsMethod(),
+                                readRequest,
+                                deadline.remainingMs())));
         Grants grants = access.grants(principal.caller());
         return reports.getSummary().toBuilder()
                 .addAllInstances(reports.getRowsList().stream()

@@ -2,13 +2,16 @@ package io.meshkit.server.rpc;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
+import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
@@ -40,14 +43,6 @@ public final class LeadershipTransfer {
     private final Supplier<List<NodeId>> members;
     private final MemberCalls calls;
 
-    /** The calls to other members that a transfer needs. Futures fail only with {@link RegistryException}. */
-    public interface MemberCalls {
-        CompletableFuture<GetQuorumStatusResponse> status(NodeId member, long deadlineMs);
-
-        CompletableFuture<TransferLeadershipResponse> transferLeadership(
-                NodeId leader, TransferLeadershipRequest request, long deadlineMs);
-    }
-
     /** @param members supplies the current voters */
     public LeadershipTransfer(Replica replica, Supplier<List<NodeId>> members, MemberCalls calls) {
         this.replica = replica;
@@ -56,10 +51,16 @@ public final class LeadershipTransfer {
     }
 
     /** Transfers the leadership if this node leads; otherwise asks the leader to do so. */
-    TransferLeadershipResponse transfer(TransferLeadershipRequest request, Deadline deadline) {
+    public TransferLeadershipResponse transfer(TransferLeadershipRequest request, Deadline deadline) {
         Optional<NodeId> leader = replica.leader();
         if (leader.isPresent() && !leader.get().equals(replica.self())) {
-            return Waits.await(calls.transferLeadership(leader.get(), request, deadline.remainingMs()), deadline);
+            return Waits.await(
+                    calls.call(
+                            leader.get(),
+                            NodeServiceGrpc.getTransferLeadershipMethod(),
+                            request,
+                            deadline.remainingMs()),
+                    deadline);
         }
         return transferAsLeader(request, deadline);
     }
@@ -103,8 +104,7 @@ public final class LeadershipTransfer {
         while (!deadline.passed() && !Thread.currentThread().isInterrupted() && !awaitBriefly(transfer)) {
             if (!replica.isLeader()) {
                 Deadline statusDeadline = deadline.cappedAtMs(STATUS_TIMEOUT_MS);
-                Optional<GetQuorumStatusResponse> status =
-                        tryAwait(calls.status(target, statusDeadline.remainingMs()), statusDeadline);
+                Optional<GetQuorumStatusResponse> status = tryAwait(status(target, statusDeadline), statusDeadline);
                 if (status.isPresent() && status.get().getLeader().equals(target.value())) {
                     return status.get().getTerm();
                 }
@@ -175,7 +175,7 @@ public final class LeadershipTransfer {
         List<CompletableFuture<Candidate>> candidates = new ArrayList<>();
         for (NodeId member : members.get()) {
             if (!member.equals(replica.self()) && !replica.diskStatus().avoidsLeading(member)) {
-                candidates.add(calls.status(member, statusDeadline.remainingMs())
+                candidates.add(status(member, statusDeadline)
                         .thenApply(status -> new Candidate(member, status.getReady(), status.getLogEndIndex())));
             }
         }
@@ -198,5 +198,13 @@ public final class LeadershipTransfer {
         return RegistryException.precondition(
                 "cannot transfer leadership, because no other member is reachable and healthy",
                 "Start, repair or add another member first. To check the members, run: omnirelay quorum status");
+    }
+
+    private CompletableFuture<GetQuorumStatusResponse> status(NodeId member, Deadline deadline) {
+        return calls.call(
+                member,
+                NodeServiceGrpc.getStatusMethod(),
+                GetQuorumStatusRequest.getDefaultInstance(),
+                deadline.remainingMs());
     }
 }

@@ -3,11 +3,14 @@ package io.meshkit.server.scrub;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.HashAtRequest;
 import io.meshkit.internal.v1.HashAtResponse;
+import io.meshkit.internal.v1.HashNodeServiceGrpc;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.storage.CorruptionException;
 import java.nio.file.Path;
@@ -22,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -56,18 +60,22 @@ public final class HashCheck implements AutoCloseable {
 
     /** This member's id, store directory, applied index and Raft membership. */
     public record LocalMember(
-            NodeId id, Path storeDirectory, LongSupplier appliedIndex, Supplier<Membership> membership) {}
+            NodeId id,
+            Path storeDirectory,
+            LongSupplier appliedIndex,
+            Supplier<Membership> membership,
+            LongFunction<CompletableFuture<HashAtResponse>> hashAt) {}
 
     private record Comparison(Result result, String hashes) {}
 
     private final LocalMember self;
-    private final HashCalls calls;
+    private final MemberCalls calls;
     private final FatalHandler fatalHandler;
     private final MetricRegistry metrics;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** @param calls fetches hashes, including this member's own */
-    public HashCheck(LocalMember self, HashCalls calls, FatalHandler fatalHandler, MetricRegistry metrics) {
+    public HashCheck(LocalMember self, MemberCalls calls, FatalHandler fatalHandler, MetricRegistry metrics) {
         this.self = self;
         this.calls = calls;
         this.fatalHandler = fatalHandler;
@@ -182,8 +190,10 @@ public final class HashCheck implements AutoCloseable {
 
     private Map<NodeId, HashAtResponse> fetchHashes(List<NodeId> otherVoters, long index) {
         Map<NodeId, CompletableFuture<HashAtResponse>> pendingResponses = new LinkedHashMap<>();
-        otherVoters.forEach(member -> pendingResponses.put(member, calls.hashAt(member, index, HASH_TIMEOUT_MS)));
-        pendingResponses.put(self.id, calls.hashAt(self.id, index, HASH_TIMEOUT_MS));
+        HashAtRequest request = HashAtRequest.newBuilder().setLogIndex(index).build();
+        otherVoters.forEach(member -> pendingResponses.put(
+                member, calls.call(member, HashNodeServiceGrpc.getHashAtMethod(), request, HASH_TIMEOUT_MS)));
+        pendingResponses.put(self.id, self.hashAt.apply(index));
         Deadline deadline = Deadline.inMs(HASH_TIMEOUT_MS);
         Map<NodeId, HashAtResponse> responses = new LinkedHashMap<>();
         pendingResponses.forEach((member, response) -> {

@@ -5,6 +5,7 @@ import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.experiments.ExpiredCertificate;
 import io.meshkit.server.reload.Reloader;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.omnirelay.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,13 +33,12 @@ public final class ClientApiWiring {
             NodeContext node,
             ClientState clientState,
             NodeServices nodeServices,
-            MemberClients memberClients,
+            MemberCalls calls,
             Reloader reloader,
             FatalHandler fatalHandler,
             Supplier<Map<String, Number>> replicaMetrics)
             throws ConfigException, IOException {
-        FeatureContext featureContext =
-                new FeatureContext(node, clientState, nodeServices, memberClients, fatalHandler);
+        FeatureContext featureContext = new FeatureContext(node, clientState, nodeServices, calls, fatalHandler);
         LeaseFeature.register(featureContext);
         RebalanceFeature.register(featureContext);
         FailoverFeature.register(featureContext);

@@ -13,7 +13,7 @@ final class ConfigReportFeature {
         ReportHandlers reports = new ReportHandlers(
                 context.replica.self(),
                 context.nodeServices.reports(),
-                context.memberClients.reports(),
+                context.calls,
                 context.nodeServices.retry(),
                 context.reads,
                 context.clientState.access(),

@@ -1,6 +1,5 @@
 package io.meshkit.server.wiring;
 
-import io.grpc.BindableService;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RaftTls;
@@ -8,11 +7,8 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.server.config.ServerConfig;
-import io.meshkit.server.internode.GrpcHashCalls;
-import io.meshkit.server.internode.HashNodeService;
 import io.meshkit.server.members.QuorumMembers;
 import io.meshkit.server.scrub.ContentHashes;
-import io.meshkit.server.scrub.HashCalls;
 import io.meshkit.server.scrub.HashCheck;
 import io.meshkit.server.scrub.MemberData;
 import io.meshkit.server.scrub.ScrubRpcHandlers;
@@ -48,8 +44,8 @@ public final class DamageChecks {
         return new ScrubRpcHandlers(node.shutdownStack().add("scrub", scrubber.start()));
     }
 
-    /** Starts the hash check, and returns the service through which the other members fetch this one's hash. */
-    public static BindableService startHashChecks(
+    /** Starts the hash check, and returns the source of this member's hashes. */
+    public static ContentHashes startHashChecks(
             NodeContext node,
             RatisReplica replica,
             MemberLinks members,
@@ -57,23 +53,22 @@ public final class DamageChecks {
             FatalHandler fatalHandler) {
         ContentHashes hashes = new ContentHashes(replica::snapshot, node.version());
         entries.addListener(hashes, replica);
-        HashCalls remoteHashCalls = new GrpcHashCalls(members.channels());
+
         HashCheck check = new HashCheck(
                 new HashCheck.LocalMember(
                         replica.self(),
                         replicaConfigForPaths(node).storeDirectory(),
                         () -> replica.applied().index(),
-                        replica::membership),
-                (member, index, timeoutMs) -> member.equals(replica.self())
-                        ? CompletableFuture.supplyAsync(() -> hashes.hashAt(index), node.executor())
-                        : remoteHashCalls.hashAt(member, index, timeoutMs),
+                        replica::membership,
+                        index -> CompletableFuture.supplyAsync(() -> hashes.hashAt(index), node.executor())),
+                members.channels(),
                 fatalHandler,
                 node.metrics());
         LongSupplier intervalMs = node.liveNumber(
                 "hash check interval",
                 currentConfig -> currentConfig.scrubbing().hashCheckIntervalMs());
         node.shutdownStack().add("hash check", check.start(intervalMs));
-        return new HashNodeService(hashes);
+        return hashes;
     }
 
     /** Returns a minimal replica configuration, of which the checks use only the ids and the paths. */

@@ -14,6 +14,7 @@ import io.meshkit.server.leases.LeaseRpcHandlers;
 import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.Reads;
 import io.meshkit.server.rpc.RequestPreprocessors;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.omnirelay.transport.Route;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class FeatureContext {
     final NodeContext node;
     final ClientState clientState;
     final NodeServices nodeServices;
-    final MemberClients memberClients;
+    final MemberCalls calls;
     final FatalHandler fatalHandler;
     final Replica replica;
     final ReadAuthorizer readAuthorizer;
@@ -70,13 +71,13 @@ final class FeatureContext {
             NodeContext node,
             ClientState clientState,
             NodeServices nodeServices,
-            MemberClients memberClients,
+            MemberCalls calls,
             FatalHandler fatalHandler)
             throws ConfigException, IOException {
         this.node = node;
         this.clientState = clientState;
         this.nodeServices = nodeServices;
-        this.memberClients = memberClients;
+        this.calls = calls;
         this.fatalHandler = fatalHandler;
         replica = nodeServices.replica();
         readAuthorizer = new ReadAuthorizer(clientState.access(), clientState.denials());
@@ -87,8 +88,7 @@ final class FeatureContext {
                 nodeServices.barrier(),
                 clientState.denials(),
                 clientState.leaseOwnerChecks());
-        leases = new LeaseRpcHandlers(
-                replica, nodeServices.leases(), memberClients.leases(), nodeServices.retry(), leaseAuthorizer);
+        leases = new LeaseRpcHandlers(replica, nodeServices.leases(), calls, nodeServices.retry(), leaseAuthorizer);
         admission = new Admission(
                 node.liveConfig().value("admission", AdmissionLimits::of), System::nanoTime, node.metrics());
         authenticator = AuthenticationProviders.authenticator(node, clientState, nodeServices);

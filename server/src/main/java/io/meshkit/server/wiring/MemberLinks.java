@@ -1,13 +1,10 @@
 package io.meshkit.server.wiring;
 
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.PeerRpc;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.server.config.ServerConfig;
-import io.meshkit.server.internode.GrpcAuthorityCalls;
-import io.meshkit.server.internode.GrpcClockCalls;
-import io.meshkit.server.internode.GrpcLeaseCalls;
 import io.meshkit.server.internode.GrpcPeerRpc;
-import io.meshkit.server.internode.GrpcReportCalls;
 import io.meshkit.server.internode.MemberChannels;
 import io.meshkit.server.internode.MemberRevocationCheck;
 import io.meshkit.server.internode.MemberTls;
@@ -28,7 +25,7 @@ public record MemberLinks(
         MemberTls tls,
         MemberDirectory directory,
         MemberChannels channels,
-        GrpcPeerRpc calls) {
+        PeerRpc peerRpc) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLinks.class);
 
     public static MemberLinks open(NodeContext node) throws IOException {
@@ -53,18 +50,6 @@ public record MemberLinks(
                         node.liveNumber(
                                 "free disk space after a checkpoint",
                                 currentConfig -> currentConfig.storage().freeBytesMin())));
-    }
-
-    /** Returns the RPC clients for the other members. */
-    public MemberClients memberClients() {
-        return new MemberClients(
-                calls,
-                calls,
-                calls,
-                new GrpcLeaseCalls(channels),
-                new GrpcAuthorityCalls(channels),
-                new GrpcClockCalls(channels),
-                new GrpcReportCalls(channels));
     }
 
     /** Makes the replica's state the source of the members' addresses and of certificate revocations. */

@@ -11,6 +11,7 @@ import io.meshkit.server.clocksync.MemberClocks;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskProblems;
 import io.meshkit.server.disk.DiskReports;
+import io.meshkit.server.internode.BatchingForwarder;
 import io.meshkit.server.leases.LeaderLeaseHandler;
 import io.meshkit.server.members.AutomaticUpgrade;
 import io.meshkit.server.members.MemberChanges;
@@ -29,6 +30,7 @@ import io.meshkit.server.rpc.leader.ReadBarrier;
 import io.meshkit.server.rpc.status.QuorumStatus;
 import io.meshkit.server.rpc.status.Readiness;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -72,7 +74,7 @@ public record NodeServices(
             NodeContext node,
             ClientState clientState,
             MemberDirectory directory,
-            MemberClients memberClients,
+            MemberCalls calls,
             DiskGate disk,
             Supplier<Optional<String>> memberProblem) {
         // liveNumber returns a supplier of a setting's current value, which a reload may change.
@@ -81,7 +83,7 @@ public record NodeServices(
                 new LeaderEvents(replica),
                 node.liveNumber(
                         "leader wait", currentConfig -> currentConfig.limits().leaderWaitMs()));
-        ReadBarrier barrier = new ReadBarrier(replica, memberClients.leader(), retry);
+        ReadBarrier barrier = new ReadBarrier(replica, calls, retry);
         // The node is ready only once the initial access records are written, unless its access file names no
         // administrator.
         Readiness readiness = new Readiness(
@@ -111,14 +113,13 @@ public record NodeServices(
                 directory::members,
                 node.liveNumber(
                         "joins", currentConfig -> currentConfig.bootstrap().joinsPerSecond()));
-        Authorities authorities = bootstrapping.authorities(replica, node.certificates(), memberClients.authorities());
+        Authorities authorities = bootstrapping.authorities(replica, node.certificates(), calls);
         authorities.register(node.metrics());
         DiskProblems diskProblems = new DiskProblems(node.metrics(), System::nanoTime);
         replica.onDiskStatus(disks -> DiskReports.publish(replica.self(), disks, diskProblems));
-        LeaderProposals proposals = new LeaderProposals(replica, memberClients.leader(), retry, log);
-        Upgrades upgrades = new Upgrades(replica, memberClients.members()::members, node.version());
-        AutomaticUpgrade automaticUpgrade =
-                new AutomaticUpgrade(replica, node.clusterId(), upgrades, memberClients.members()::finalizeUpgrade);
+        LeaderProposals proposals = new LeaderProposals(replica, new BatchingForwarder(calls), retry, log);
+        Upgrades upgrades = new Upgrades(replica, calls, node.version());
+        AutomaticUpgrade automaticUpgrade = new AutomaticUpgrade(replica, node.clusterId(), upgrades, calls);
         return new NodeServices(
                 replica,
                 log,
@@ -145,14 +146,14 @@ public record NodeServices(
                         () -> node.activeFault().status(node.probes().latest()),
                         node.clock()),
                 diskProblems,
-                new LeadershipTransfer(replica, () -> replica.membership().voterIds(), memberClients.leadership()),
+                new LeadershipTransfer(replica, () -> replica.membership().voterIds(), calls),
                 new MembershipHandler(
                         replica,
                         directory,
                         new MemberChanges(
                                 replica,
                                 directory,
-                                memberClients.members(),
+                                calls,
                                 new LastIssuerGuard(authorities),
                                 node.executor(),
                                 node.clock()::millis),
@@ -167,7 +168,7 @@ public record NodeServices(
                         replica.self(),
                         node.clock(),
                         () -> new HashSet<>(replica.membership().voterIds()),
-                        memberClients.clocks()),
+                        calls),
                 new LeaderReports(replica, node.clock(), node.metrics()),
                 random);
     }

@@ -14,11 +14,7 @@ final class QuorumFeature {
     static void register(FeatureContext context) {
         NodeServices nodeServices = context.nodeServices;
         MemberRpcHandlers members = new MemberRpcHandlers(
-                context.replica,
-                nodeServices.members(),
-                nodeServices.upgrades(),
-                context.memberClients.members(),
-                nodeServices.retry());
+                context.replica, nodeServices.members(), nodeServices.upgrades(), context.calls, nodeServices.retry());
         context.handlers.putAll(members.handlers());
         context.node
                 .shutdownStack()

@@ -27,10 +27,8 @@ final class SelfCheckFeature {
 
     static void register(FeatureContext featureContext) {
         NodeContext node = featureContext.node;
-        SteadyState steadyState = new SteadyState(
-                featureContext.replica,
-                featureContext.nodeServices.status(),
-                featureContext.memberClients.leadership());
+        SteadyState steadyState =
+                new SteadyState(featureContext.replica, featureContext.nodeServices.status(), featureContext.calls);
         featureContext.preprocessors.putAll(new ExperimentGate(steadyState).preprocessors());
         featureContext.handlers.putAll(new ProbeRpcHandlers(node.probes()).handlers());
         ProbeStreams streams = new ProbeStreams(node.probes(), featureContext.clientState.access());

@@ -8,6 +8,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.bootstrap.CertificateKind;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.raft.Member;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
@@ -17,6 +18,7 @@ import io.meshkit.server.rpc.leader.LeaderEvents;
 import io.meshkit.server.rpc.leader.LeaderLog;
 import io.meshkit.server.rpc.leader.LeaderProposals;
 import io.meshkit.server.rpc.leader.LeaderRetry;
+import io.meshkit.server.rpc.waiting.FakeMembers;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.omnirelay.pki.CertificateAuthority;
@@ -86,8 +88,10 @@ class FirstCertificatesTest {
                 replica,
                 () -> this.members,
                 answers::renew,
-                (node, request, timeoutMs) ->
-                        CompletableFuture.failedFuture(RegistryException.of(ErrorCode.NO_LEADER, "is down", "")),
+                FakeMembers.answering(
+                        MemberNodeServiceGrpc.getRenewMethod(),
+                        (node, request, timeoutMs) -> CompletableFuture.failedFuture(
+                                RegistryException.of(ErrorCode.NO_LEADER, "is down", ""))),
                 () -> clockMs,
                 () -> 0,
                 Optional::empty);

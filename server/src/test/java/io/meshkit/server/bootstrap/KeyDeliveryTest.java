@@ -2,11 +2,13 @@ package io.meshkit.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.internal.v1.AuthorityNodeServiceGrpc;
 import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.FakeReplica;
 import io.meshkit.server.rpc.waiting.Deadline;
-import io.meshkit.v1.AuthorityKind;
+import io.meshkit.server.rpc.waiting.FakeMembers;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.v1.MemberAuthorities;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,23 +19,10 @@ class KeyDeliveryTest {
     @Test
     void give_toAnotherMember_allowsAsMuchTimeAsTheCaller() {
         List<Long> timeoutsMs = new ArrayList<>();
-        AuthorityCalls calls = new AuthorityCalls() {
-            @Override
-            public CompletableFuture<MemberAuthorities> report(NodeId member, boolean synchronize, long timeoutMs) {
-                throw new UnsupportedOperationException();
-            }
-
-            @Override
-            public CompletableFuture<IssuingKey> fetchKey(NodeId member, AuthorityKind kind, long timeoutMs) {
-                throw new UnsupportedOperationException();
-            }
-
-            @Override
-            public CompletableFuture<MemberAuthorities> storeKey(NodeId member, IssuingKey key, long timeoutMs) {
-                timeoutsMs.add(timeoutMs);
-                return CompletableFuture.completedFuture(MemberAuthorities.getDefaultInstance());
-            }
-        };
+        MemberCalls calls = FakeMembers.answering(AuthorityNodeServiceGrpc.getStoreKeyMethod(), (_, _, timeoutMs) -> {
+            timeoutsMs.add(timeoutMs);
+            return CompletableFuture.completedFuture(MemberAuthorities.getDefaultInstance());
+        });
         Deadline deadline = Deadline.inMs(3_600_000);
 
         new Authorities(null, new FakeReplica(), List::of, null, calls)

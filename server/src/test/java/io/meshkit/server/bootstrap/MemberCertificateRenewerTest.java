@@ -6,6 +6,7 @@ import com.codahale.metrics.Counter;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.bootstrap.CertificateKind;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.config.ServerConfig;
@@ -18,6 +19,7 @@ import io.meshkit.server.rpc.leader.LeaderLog;
 import io.meshkit.server.rpc.leader.LeaderProposals;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.FakeMembers;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.RenewCertificateRequest;
@@ -133,10 +135,10 @@ class MemberCertificateRenewerTest {
                     }
                     return answers.renew(request, node, shown, deadline);
                 },
-                (member, request, timeoutMs) -> {
+                FakeMembers.answering(MemberNodeServiceGrpc.getRenewMethod(), (member, request, timeoutMs) -> {
                     asked.add(member.value());
                     return CompletableFuture.supplyAsync(() -> answerOf(member, request), Runnable::run);
-                },
+                }),
                 () -> clockMs,
                 () -> draw,
                 Optional::empty);
@@ -345,7 +347,9 @@ class MemberCertificateRenewerTest {
                     }
                     return answer;
                 },
-                (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
+                FakeMembers.answering(
+                        MemberNodeServiceGrpc.getRenewMethod(),
+                        (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey())),
                 () -> clockMs,
                 () -> draw,
                 Optional::empty);
@@ -385,7 +389,9 @@ class MemberCertificateRenewerTest {
                             .getSerial());
                     throw new IllegalStateException("the process ends here");
                 },
-                (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
+                FakeMembers.answering(
+                        MemberNodeServiceGrpc.getRenewMethod(),
+                        (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey())),
                 () -> clockMs,
                 () -> draw,
                 Optional::empty);
@@ -408,7 +414,9 @@ class MemberCertificateRenewerTest {
                 (request, node, shown, deadline) -> answers.renew(request, node, shown, deadline).toBuilder()
                         .setCertificateChain(memberCa.root().certificatePem())
                         .build(),
-                (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
+                FakeMembers.answering(
+                        MemberNodeServiceGrpc.getRenewMethod(),
+                        (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey())),
                 () -> clockMs,
                 () -> draw,
                 Optional::empty);

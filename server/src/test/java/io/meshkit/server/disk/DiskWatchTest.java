@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.codahale.metrics.Counter;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.CurrentTermResponse;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.FakeReplica;
+import io.meshkit.server.rpc.waiting.FakeMembers;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.PatchConfigRequest;
 import java.util.ArrayList;
@@ -33,12 +36,19 @@ class DiskWatchTest {
     private long free = 5_000;
     private long compaction;
     /** Not started: the test looks. */
-    private final DiskWatch watch =
-            new DiskWatch(gate, () -> free, () -> compaction, replica, this::answer, () -> 1_000);
+    private final DiskWatch watch = new DiskWatch(
+            gate,
+            () -> free,
+            () -> compaction,
+            replica,
+            FakeMembers.answering(NodeServiceGrpc.getCurrentTermMethod(), (member, _, _) -> answer(member)),
+            () -> 1_000);
 
-    private CompletableFuture<Boolean> answer(NodeId member, long timeoutMs) {
+    private CompletableFuture<CurrentTermResponse> answer(NodeId member) {
         asked.add(member);
-        return answers.get(member);
+        return answers.get(member)
+                .thenApply(
+                        low -> CurrentTermResponse.newBuilder().setDiskLow(low).build());
     }
 
     private void says(NodeId member, boolean low) {

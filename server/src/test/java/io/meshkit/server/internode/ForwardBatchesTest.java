@@ -8,7 +8,9 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ForwardBatchRequest;
 import io.meshkit.internal.v1.ForwardBatchRequest.Item;
 import io.meshkit.internal.v1.ForwardBatchResponse;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.rpc.waiting.FakeMembers;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import java.util.ArrayList;
@@ -33,10 +35,10 @@ class ForwardBatchesTest {
     private final List<CompletableFuture<CommandOutcome>> outcomes = new ArrayList<>();
     private long nowMs;
     private final ForwardBatches batches = new ForwardBatches(
-            (leader, request, timeoutMs) -> {
+            FakeMembers.answering(NodeServiceGrpc.getForwardBatchMethod(), (leader, request, timeoutMs) -> {
                 sent.add(new Sent(leader, request, timeoutMs, new CompletableFuture<>()));
                 return sent.getLast().response();
-            },
+            }),
             () -> nowMs,
             ms -> task -> timers.add(new Timer(nowMs + ms, task)));
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.grpc.BindableService;
@@ -20,16 +19,12 @@ import io.meshkit.internal.v1.ForwardBatchRequest;
 import io.meshkit.internal.v1.ForwardBatchResponse;
 import io.meshkit.internal.v1.ForwardRequest;
 import io.meshkit.internal.v1.NodeServiceGrpc;
+import io.meshkit.internal.v1.ReadIndexRequest;
+import io.meshkit.internal.v1.ReadIndexResponse;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
-import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
-import io.meshkit.server.leases.LeaderLeaseHandler;
-import io.meshkit.server.leases.LeaseMetrics;
-import io.meshkit.server.leases.LeaseSettings;
-import io.meshkit.server.leases.Lessor;
-import io.meshkit.server.leases.ReplicaLeaseLog;
 import io.meshkit.server.members.MemberDirectory;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.rpc.FakeReplica;
@@ -41,6 +36,7 @@ import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.ErrorDetail.Applied;
+import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.RecordDenialsRequest;
@@ -77,6 +73,7 @@ class PeerCallsTest {
     private QuorumFiles files;
     private MemberChannels channels;
     private GrpcPeerRpc calls;
+    private BatchingForwarder forwarder;
     private NodeServer server;
     private final DiskGate disk = new DiskGate("node-1", () -> 1_000, new Counter());
 
@@ -86,27 +83,16 @@ class PeerCallsTest {
         startServer();
         channels = MemberChannels.open(
                 new MemberDirectory(config(1)), MemberTls.open(config(1), standing(config(1))), executor);
-        calls = new GrpcPeerRpc(channels);
+        calls = new GrpcPeerRpc(channels, () -> 0);
+        forwarder = new BatchingForwarder(channels);
     }
 
     private ServerConfig config(int index) throws Exception {
         return ServerConfig.load(files.members().get(index).config(), Map.of(), List.of());
     }
 
-    private void startServer() throws Exception {
-        startServer(new LeaseNodeService(new LeaderLeaseHandler(
-                SERVER,
-                new Lessor(
-                        () -> new LeaseSettings(30_000, 5_000, 30, 10, 30_000, 3_600_000),
-                        new ReplicaLeaseLog(replica),
-                        NodeClock.system(),
-                        System::nanoTime,
-                        new LeaseMetrics(new MetricRegistry())),
-                leases -> {})));
-    }
-
-    /** @param service replaces the node's own service of that name */
-    private void startServer(BindableService service) throws Exception {
+    /** @param services replace the node's own services of those names */
+    private void startServer(BindableService... services) throws Exception {
         ServerConfig config = config(0);
         Files.createDirectories(config.dataDirectory());
         server = NodePorts.open(
@@ -115,7 +101,7 @@ class PeerCallsTest {
                 standing(config),
                 replica,
                 disk,
-                List.of(service),
+                List.of(services),
                 executor);
     }
 
@@ -141,7 +127,8 @@ class PeerCallsTest {
 
     @Test
     void forward_toTheLeaderInItsTerm_isApplied() throws Exception {
-        assertThat(get(calls.forward(SERVER, Peers.register("p1"), 1, 5_000)).getRevision())
+        assertThat(get(forwarder.forward(SERVER, Peers.register("p1"), 1, 5_000, 0))
+                        .getRevision())
                 .isEqualTo(1);
     }
 
@@ -150,10 +137,10 @@ class PeerCallsTest {
         // Only a full batch is sent before the test gives up.
         long lingerMs = 600_000;
         Command notForwardable = Commands.wrapAsSystem(SeedAccessRequest.getDefaultInstance(), "meshkit:upkeep");
-        CompletableFuture<CommandOutcome> forbidden = calls.forward(SERVER, notForwardable, 1, 10_000, lingerMs);
-        CompletableFuture<CommandOutcome> expired = calls.forward(SERVER, Peers.register("late"), 1, 0, lingerMs);
+        CompletableFuture<CommandOutcome> forbidden = forwarder.forward(SERVER, notForwardable, 1, 10_000, lingerMs);
+        CompletableFuture<CommandOutcome> expired = forwarder.forward(SERVER, Peers.register("late"), 1, 0, lingerMs);
         List<CompletableFuture<CommandOutcome>> others = IntStream.range(2, ForwardBatches.COMMANDS_MAX)
-                .mapToObj(i -> calls.forward(SERVER, Peers.register("p" + i), 1, 10_000, lingerMs))
+                .mapToObj(i -> forwarder.forward(SERVER, Peers.register("p" + i), 1, 10_000, lingerMs))
                 .toList();
 
         assertThat(failure(forbidden)).isEqualTo(ErrorCode.FORBIDDEN);
@@ -181,8 +168,8 @@ class PeerCallsTest {
             }
         });
 
-        var unusedFirst = calls.forward(SERVER, Peers.register("p1"), 1, 10_000, 0);
-        var unusedSecond = calls.forward(SERVER, Peers.register("p2"), 1, 10_000, 0);
+        var unusedFirst = forwarder.forward(SERVER, Peers.register("p1"), 1, 10_000, 0);
+        var unusedSecond = forwarder.forward(SERVER, Peers.register("p2"), 1, 10_000, 0);
 
         assertThat(get(single).getCommand().getRegisterPeer().getPeer().getId()).isEqualTo("p1");
         assertThat(get(batch)
@@ -196,7 +183,7 @@ class PeerCallsTest {
 
     @Test
     void forward_inABatchOfAnotherTerm_isNotAppended() throws Exception {
-        assertThat(failure(calls.forward(SERVER, Peers.register("p1"), 7, 5_000, 1)))
+        assertThat(failure(forwarder.forward(SERVER, Peers.register("p1"), 7, 5_000, 1)))
                 .isEqualTo(ErrorCode.NO_LEADER);
         assertThat(replica.index()).isZero();
     }
@@ -225,7 +212,7 @@ class PeerCallsTest {
                         .addAttempts(DeniedAttempt.newBuilder().setActor("bob").setCount(1))
                         .build(),
                 "meshkit:denials");
-        assertThat(get(calls.forward(SERVER, Commands.withRequestId(denied, "d-1"), 1, 5_000))
+        assertThat(get(forwarder.forward(SERVER, Commands.withRequestId(denied, "d-1"), 1, 5_000, 0))
                         .getRevision())
                 .isEqualTo(1);
         Command seed = Commands.wrapAsSystem(
@@ -234,7 +221,7 @@ class PeerCallsTest {
                                 Binding.newBuilder().setPrincipal("mallory").setRole("mesh.admin"))
                         .build(),
                 "meshkit:upkeep");
-        assertThat(failure(calls.forward(SERVER, Commands.withRequestId(seed, "s-1"), 1, 5_000)))
+        assertThat(failure(forwarder.forward(SERVER, Commands.withRequestId(seed, "s-1"), 1, 5_000, 0)))
                 .isEqualTo(ErrorCode.FORBIDDEN);
     }
 
@@ -246,17 +233,17 @@ class PeerCallsTest {
                         .addUses(RecordTokenUseRequest.TokenUse.newBuilder().setTokenId("t-1"))
                         .build(),
                 "meshkit:tokens");
-        assertThat(get(calls.forward(SERVER, Commands.withRequestId(used, "u-1"), 1, 5_000))
+        assertThat(get(forwarder.forward(SERVER, Commands.withRequestId(used, "u-1"), 1, 5_000, 0))
                         .hasResponse())
                 .isTrue();
     }
 
     @Test
     void forward_inAnotherTermOrToAFollower_isNotAppended() throws Exception {
-        assertThat(failure(calls.forward(SERVER, Peers.register("p1"), 7, 5_000)))
+        assertThat(failure(forwarder.forward(SERVER, Peers.register("p1"), 7, 5_000, 0)))
                 .isEqualTo(ErrorCode.NO_LEADER);
         replica.elect(Optional.of(FakeReplica.OTHER));
-        assertThat(failure(calls.forward(SERVER, Peers.register("p1"), 2, 5_000)))
+        assertThat(failure(forwarder.forward(SERVER, Peers.register("p1"), 2, 5_000, 0)))
                 .isEqualTo(ErrorCode.NO_LEADER);
         assertThat(replica.index()).isZero();
     }
@@ -266,7 +253,12 @@ class PeerCallsTest {
         Context.CancellableContext ended = Context.current().withCancellation();
         ended.cancel(null);
 
-        CompletableFuture<Long> answer = ended.call(() -> calls.readIndex(SERVER, 1, 5_000));
+        CompletableFuture<Long> answer = ended.call(() -> channels.call(
+                        SERVER,
+                        NodeServiceGrpc.getReadIndexMethod(),
+                        ReadIndexRequest.newBuilder().setTerm(1).build(),
+                        5_000)
+                .thenApply(ReadIndexResponse::getLogIndex));
 
         assertThat(get(answer)).isZero();
     }
@@ -274,7 +266,13 @@ class PeerCallsTest {
     @Test
     void currentTermAndStatus_areTheMembers() throws Exception {
         assertThat(get(calls.currentTerm(SERVER, 5_000))).isEqualTo(1);
-        assertThat(get(calls.status(SERVER, 5_000)).getNode()).isEqualTo(SERVER.value());
+        assertThat(get(channels.call(
+                                SERVER,
+                                NodeServiceGrpc.getStatusMethod(),
+                                GetQuorumStatusRequest.getDefaultInstance(),
+                                5_000))
+                        .getNode())
+                .isEqualTo(SERVER.value());
     }
 
     @Test

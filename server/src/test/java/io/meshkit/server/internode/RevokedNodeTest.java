@@ -86,7 +86,7 @@ class RevokedNodeTest {
                 executor);
         clientTls = MemberTls.open(configs.get(1), clientStanding);
         channels = MemberChannels.open(new MemberDirectory(configs.get(1)), clientTls, executor);
-        calls = new GrpcPeerRpc(channels);
+        calls = new GrpcPeerRpc(channels, () -> 0);
         get(calls.currentTerm(SERVER, 10_000));
     }
 

@@ -67,7 +67,7 @@ class SilentMemberTest {
         ServerConfig config = ServerConfig.load(files.members().get(1).config(), Map.of(), List.of());
         channels = MemberChannels.open(new MemberDirectory(config), MemberTls.open(config, standing(config)), executor);
         channels.onSilence(silent::add);
-        calls = new GrpcPeerRpc(channels);
+        calls = new GrpcPeerRpc(channels, () -> 0);
         get(calls.currentTerm(SERVER, 20_000));
     }
 

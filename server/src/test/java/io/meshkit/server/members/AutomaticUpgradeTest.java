@@ -10,9 +10,11 @@ import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.PositionTokens;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.FakeReplica;
+import io.meshkit.server.rpc.waiting.FakeMembers;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
@@ -35,10 +37,16 @@ class AutomaticUpgradeTest {
     private final Map<NodeId, Integer> supportedLevels = new HashMap<>(Map.of(FakeReplica.OTHER, FeatureLevel.NEWEST));
     private final List<NodeId> finalizers = new ArrayList<>();
     private final AutomaticUpgrade upgrade = new AutomaticUpgrade(
-            replica, CLUSTER_ID, new Upgrades(replica, (node, _) -> answer(node), "9.9"), (leader, _, _) -> {
+            replica,
+            CLUSTER_ID,
+            new Upgrades(
+                    replica,
+                    FakeMembers.answering(MemberNodeServiceGrpc.getMembersMethod(), (node, _, _) -> answer(node)),
+                    "9.9"),
+            FakeMembers.answering(MemberNodeServiceGrpc.getFinishUpgradeMethod(), (leader, _, _) -> {
                 finalizers.add(leader);
                 return CompletableFuture.completedFuture(FinalizeUpgradeResponse.getDefaultInstance());
-            });
+            }));
 
     @AfterEach
     void close() {

@@ -8,10 +8,12 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.FinalizeRequest;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.FakeReplica;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.FakeMembers;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.FinalizeUpgradeRequest;
 import io.meshkit.v1.FinalizeUpgradeResponse;
@@ -31,7 +33,10 @@ class UpgradesTest {
 
     private final FakeReplica replica = new FakeReplica();
     private final Map<NodeId, Integer> known = new HashMap<>();
-    private final Upgrades upgrades = new Upgrades(replica, (node, ms) -> answer(node), "2.0");
+    private final Upgrades upgrades = new Upgrades(
+            replica,
+            FakeMembers.answering(MemberNodeServiceGrpc.getMembersMethod(), (node, _, _) -> answer(node)),
+            "2.0");
 
     UpgradesTest() {
         replica.members(FakeReplica.SELF, SECOND, THIRD);

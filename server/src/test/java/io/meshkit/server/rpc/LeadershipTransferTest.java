@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.FakeMembers;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
@@ -30,22 +32,15 @@ class LeadershipTransferTest {
     private final Map<NodeId, GetQuorumStatusResponse> statuses = new HashMap<>();
     private boolean otherAnswers = true;
 
-    private final LeadershipTransfer leadership =
-            new LeadershipTransfer(replica, () -> voters, new LeadershipTransfer.MemberCalls() {
-                @Override
-                public CompletableFuture<GetQuorumStatusResponse> status(NodeId member, long deadlineMs) {
-                    return otherAnswers
+    private final LeadershipTransfer leadership = new LeadershipTransfer(
+            replica,
+            () -> voters,
+            FakeMembers.answering(
+                    NodeServiceGrpc.getStatusMethod(),
+                    (member, _, _) -> otherAnswers
                             ? CompletableFuture.completedFuture(
                                     statuses.getOrDefault(member, GetQuorumStatusResponse.getDefaultInstance()))
-                            : CompletableFuture.failedFuture(FakeReplica.failure(ErrorCode.NO_QUORUM));
-                }
-
-                @Override
-                public CompletableFuture<TransferLeadershipResponse> transferLeadership(
-                        NodeId leader, TransferLeadershipRequest request, long deadlineMs) {
-                    throw new AssertionError("this node leads");
-                }
-            });
+                            : CompletableFuture.failedFuture(FakeReplica.failure(ErrorCode.NO_QUORUM))));
 
     @AfterEach
     void close() {

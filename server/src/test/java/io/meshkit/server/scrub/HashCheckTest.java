@@ -10,10 +10,12 @@ import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.internal.v1.HashAtResponse;
+import io.meshkit.internal.v1.HashNodeServiceGrpc;
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.rpc.waiting.FakeMembers;
 import io.meshkit.server.scrub.HashCheck.Result;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.StoreSnapshot;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -108,7 +111,7 @@ class HashCheckTest {
     void membersAlwaysPastTheAppliedEntry_areComparedAtALaterOne(String members, Result expected) {
         checkOf(members);
         // Ten entries are applied while a call travels, and more while the member waits.
-        HashCheck check = check((member, index, timeoutMs) -> {
+        HashCheck check = check((member, index) -> {
             Node node = node(member);
             node.apply(Math.max(node.applied() + 10, index));
             return CompletableFuture.completedFuture(node.hashes.hashAt(index));
@@ -153,7 +156,7 @@ class HashCheckTest {
         for (String description : members.split(" ", -1)) {
             nodes.add(new Node(nodes.size() + 1, description));
         }
-        return check((member, index, timeoutMs) -> {
+        return check((member, index) -> {
             beforeEachCall.run();
             return node(member).description.equals("down")
                     ? CompletableFuture.failedFuture(RegistryException.of(ErrorCode.NO_QUORUM, "it is down", ""))
@@ -161,7 +164,7 @@ class HashCheckTest {
         });
     }
 
-    private HashCheck check(HashCalls calls) {
+    private HashCheck check(BiFunction<NodeId, Long, CompletableFuture<HashAtResponse>> hashAt) {
         Membership membership = new Membership(
                 nodes.stream()
                         .map(node -> Member.voter(node.id, "localhost", 1))
@@ -170,8 +173,11 @@ class HashCheckTest {
                 0);
         Node self = nodes.getFirst();
         return new HashCheck(
-                new HashCheck.LocalMember(self.id, Path.of("db"), self::applied, () -> membership),
-                calls,
+                new HashCheck.LocalMember(
+                        self.id, Path.of("db"), self::applied, () -> membership, index -> hashAt.apply(self.id, index)),
+                FakeMembers.answering(
+                        HashNodeServiceGrpc.getHashAtMethod(),
+                        (member, request, _) -> hashAt.apply(member, request.getLogIndex())),
                 reports,
                 new MetricRegistry());
     }

@@ -1,10 +1,13 @@
 package io.meshkit.server.rpc.leader;
 
+import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Submits a command to the Raft leader from any node, and waits for its outcome. It proposes locally if this node leads
@@ -15,14 +18,26 @@ import io.meshkit.v1.CommandOutcome;
  */
 public final class LeaderProposals {
     private final Replica replica;
-    private final LeaderCalls leaderCalls;
+    private final Forwarder forwarder;
     private final LeaderRetry retry;
     private final LeaderLog log;
     private final CostlyCommandQueue costlyQueue = new CostlyCommandQueue();
 
-    public LeaderProposals(Replica replica, LeaderCalls leaderCalls, LeaderRetry retry, LeaderLog log) {
+    /** Sends a command to the leader, which is another member. The future fails like one of {@link MemberCalls}. */
+    public interface Forwarder {
+        /**
+         * Forwards the command.
+         *
+         * @param term the term in which the member is believed to lead; in any other term it rejects the call
+         * @param lingerMs how long the command may wait for others, with which it can share a call and a log entry
+         */
+        CompletableFuture<CommandOutcome> forward(
+                NodeId leader, Command command, long term, long timeoutMs, long lingerMs);
+    }
+
+    public LeaderProposals(Replica replica, Forwarder forwarder, LeaderRetry retry, LeaderLog log) {
         this.replica = replica;
-        this.leaderCalls = leaderCalls;
+        this.forwarder = forwarder;
         this.retry = retry;
         this.log = log;
     }
@@ -57,7 +72,7 @@ public final class LeaderProposals {
         return retry.run(deadline, attempt -> {
             long timeoutMs = Math.max(1, deadline.remainingMs());
             if (!attempt.leader().equals(replica.self())) {
-                return attempt.await(leaderCalls.forward(
+                return attempt.await(forwarder.forward(
                         attempt.leader(), command, attempt.term(), timeoutMs, lingerDeadline.remainingMs()));
             }
             return Waits.await(log.propose(command, timeoutMs, lingerDeadline.remainingMs()), deadline);

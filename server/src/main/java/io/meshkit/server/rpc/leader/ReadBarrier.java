@@ -3,6 +3,7 @@ package io.meshkit.server.rpc.leader;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.server.tracing.CallTrace;
 import java.util.Objects;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadBarrier {
     private final Replica replica;
-    private final LeaderCalls leaderCalls;
+    private final MemberCalls calls;
     private final LeaderRetry retry;
     private final AtomicReference<@Nullable Confirmed> latestBarrier = new AtomicReference<>();
     private final AtomicReference<@Nullable ReadRounds> rounds = new AtomicReference<>();
@@ -35,9 +36,9 @@ public final class ReadBarrier {
      */
     public record Confirmed(long logIndex, long startedNanos) {}
 
-    public ReadBarrier(Replica replica, LeaderCalls leaderCalls, LeaderRetry retry) {
+    public ReadBarrier(Replica replica, MemberCalls calls, LeaderRetry retry) {
         this.replica = replica;
-        this.leaderCalls = leaderCalls;
+        this.calls = calls;
         this.retry = retry;
     }
 
@@ -88,7 +89,7 @@ public final class ReadBarrier {
         ReadRounds currentRounds = rounds.updateAndGet(existingRounds ->
                 existingRounds != null && existingRounds.leader().equals(leader)
                         ? existingRounds
-                        : new ReadRounds(leader, leaderCalls, replica::currentTerm, roundsStarted));
+                        : new ReadRounds(leader, calls, replica::currentTerm, roundsStarted));
         // join() does not block. It returns a future of the read index from a round that starts after this call.
         return Objects.requireNonNull(currentRounds).join();
     }

@@ -1,9 +1,13 @@
 package io.meshkit.server.rpc.leader;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.NodeServiceGrpc;
+import io.meshkit.internal.v1.ReadIndexRequest;
+import io.meshkit.internal.v1.ReadIndexResponse;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.pacing.AdaptivePacer;
 import io.meshkit.raft.reads.SharedRounds;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.server.rpc.waiting.Waits;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +24,7 @@ final class ReadRounds {
     private static final long ROUND_TIMEOUT_MS = 3_000;
 
     private final NodeId leader;
-    private final LeaderCalls calls;
+    private final MemberCalls calls;
     private final LongSupplier currentTerm;
     private final AtomicLong roundCounter;
 
@@ -28,7 +32,7 @@ final class ReadRounds {
     private final SharedRounds<CompletableFuture<Long>> reads =
             new SharedRounds<>(AdaptivePacer.forReadRounds(), System::nanoTime);
 
-    ReadRounds(NodeId leader, LeaderCalls calls, LongSupplier currentTerm, AtomicLong roundCounter) {
+    ReadRounds(NodeId leader, MemberCalls calls, LongSupplier currentTerm, AtomicLong roundCounter) {
         this.leader = leader;
         this.calls = calls;
         this.currentTerm = currentTerm;
@@ -60,18 +64,26 @@ final class ReadRounds {
     private void start(SharedRounds.Batch<CompletableFuture<Long>> batch) {
         roundCounter.incrementAndGet();
         // The term counts as a confirmation of the leader, so it must be read after the last read has joined.
-        calls.readIndex(leader, currentTerm.getAsLong(), ROUND_TIMEOUT_MS).whenComplete((index, failure) -> {
-            List<CompletableFuture<Long>> completedReads;
-            synchronized (reads) {
-                completedReads = reads.end(batch, failure == null);
-            }
-            startIfDue();
-            if (failure == null) {
-                completedReads.forEach(read -> read.complete(index));
-            } else {
-                RegistryException error = Waits.asRegistryException(failure);
-                completedReads.forEach(read -> read.completeExceptionally(error));
-            }
-        });
+        calls.call(
+                        leader,
+                        NodeServiceGrpc.getReadIndexMethod(),
+                        ReadIndexRequest.newBuilder()
+                                .setTerm(currentTerm.getAsLong())
+                                .build(),
+                        ROUND_TIMEOUT_MS)
+                .thenApply(ReadIndexResponse::getLogIndex)
+                .whenComplete((index, failure) -> {
+                    List<CompletableFuture<Long>> completedReads;
+                    synchronized (reads) {
+                        completedReads = reads.end(batch, failure == null);
+                    }
+                    startIfDue();
+                    if (failure == null) {
+                        completedReads.forEach(read -> read.complete(index));
+                    } else {
+                        RegistryException error = Waits.asRegistryException(failure);
+                        completedReads.forEach(read -> read.completeExceptionally(error));
+                    }
+                });
     }
 }

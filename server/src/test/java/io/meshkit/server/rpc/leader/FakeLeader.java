@@ -1,7 +1,12 @@
 package io.meshkit.server.rpc.leader;
 
+import io.grpc.MethodDescriptor;
+import io.meshkit.internal.v1.NodeServiceGrpc;
+import io.meshkit.internal.v1.ReadIndexResponse;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.FakeMembers;
+import io.meshkit.server.rpc.waiting.MemberCalls;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import java.util.ArrayList;
@@ -9,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The other node, that leads: keeps what it is asked until the test answers. */
-public final class FakeLeader implements LeaderCalls {
+public final class FakeLeader implements LeaderProposals.Forwarder, MemberCalls {
     public record Forwarded(
             NodeId leader, Command command, long term, long lingerMs, CompletableFuture<CommandOutcome> answer) {}
 
@@ -17,11 +22,6 @@ public final class FakeLeader implements LeaderCalls {
 
     public final List<Forwarded> forwarded = new ArrayList<>();
     public final List<Asked> asked = new ArrayList<>();
-
-    @Override
-    public CompletableFuture<CommandOutcome> forward(NodeId leader, Command command, long term, long deadlineMs) {
-        return forward(leader, command, term, deadlineMs, 0);
-    }
 
     @Override
     public synchronized CompletableFuture<CommandOutcome> forward(
@@ -33,7 +33,17 @@ public final class FakeLeader implements LeaderCalls {
     }
 
     @Override
-    public synchronized CompletableFuture<Long> readIndex(NodeId leader, long term, long deadlineMs) {
+    public <Q, R> CompletableFuture<R> call(NodeId leader, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        return FakeMembers.answering(
+                        NodeServiceGrpc.getReadIndexMethod(),
+                        (_, read, _) -> readIndex(leader, read.getTerm())
+                                .thenApply(index -> ReadIndexResponse.newBuilder()
+                                        .setLogIndex(index)
+                                        .build()))
+                .call(leader, method, request, timeoutMs);
+    }
+
+    private synchronized CompletableFuture<Long> readIndex(NodeId leader, long term) {
         Asked call = new Asked(leader, term, new CompletableFuture<>());
         asked.add(call);
         notifyAll();
