@@ -30,19 +30,19 @@ public final class Scopes {
         return NARROW_TO_WIDE.stream().filter(scope -> name(scope).equals(name)).findFirst();
     }
 
-    static List<String> namesUpTo(Scope widest) {
+    public static List<String> namesUpTo(Scope widest) {
         return NARROW_TO_WIDE.stream()
                 .filter(scope -> includes(widest, scope))
                 .map(Scopes::name)
                 .toList();
     }
 
-    static Scope wider(Scope one, Scope other) {
+    public static Scope wider(Scope one, Scope other) {
         return NARROW_TO_WIDE.indexOf(one) >= NARROW_TO_WIDE.indexOf(other) ? one : other;
     }
 
     /** All names, narrowest first. */
-    static List<String> names() {
+    public static List<String> names() {
         return namesUpTo(Scope.SCOPE_ADMIN);
     }
 }

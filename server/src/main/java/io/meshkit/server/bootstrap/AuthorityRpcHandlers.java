@@ -5,9 +5,9 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.server.config.ServerConfig;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.leader.LeaderProposals;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.GetServerTrustRequest;
@@ -24,7 +24,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Map;
 
 /**
  * Handles the RPCs that list the quorum's certificate authorities (CAs), return the CAs that clients should trust, and
@@ -37,22 +36,23 @@ public record AuthorityRpcHandlers(
     /** The minimum remaining validity of a new CA. The quorum stops working when its CA expires. */
     private static final Duration VALIDITY_MIN = Duration.ofDays(30);
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(ListAuthoritiesRequest.getDefaultInstance()),
-                (request, principal, deadline) -> ListAuthoritiesResponse.newBuilder()
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(
+                ListAuthoritiesRequest.class,
+                (_, _, _) -> ListAuthoritiesResponse.newBuilder()
                         .setQuorumId(config.clusterId().toString())
                         .addAllMembers(authorities.reports(Authorities.ReportMode.CURRENT))
                         .addAllRecorded(authorities.recordedCas())
-                        .build(),
-                NodeRpcHandlers.handlerKey(GetServerTrustRequest.getDefaultInstance()),
-                (request, principal, deadline) -> GetServerTrustResponse.newBuilder()
+                        .build());
+        rpcs.on(
+                GetServerTrustRequest.class,
+                (_, _, _) -> GetServerTrustResponse.newBuilder()
                         .setServerTrust(
                                 new TrustFile(config.bootstrap().serverTrust(), "bootstrap.server-trust").anchorPem())
-                        .build(),
-                NodeRpcHandlers.handlerKey(RotateAuthorityRequest.getDefaultInstance()),
-                (request, principal, deadline) -> rotate((RotateAuthorityRequest) request, principal.name(), deadline));
+                        .build());
+        rpcs.on(
+                RotateAuthorityRequest.class,
+                (request, principal, deadline) -> rotate(request, principal.name(), deadline));
     }
 
     private RotateAuthorityResponse rotate(RotateAuthorityRequest request, String principal, Deadline deadline) {

@@ -3,11 +3,10 @@ package io.meshkit.server.bootstrap;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ServerConfig;
-import io.meshkit.server.rpc.NodeRpcHandlers;
-import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
-import io.meshkit.server.rpc.RequestPreprocessors.Preprocessor;
 import io.meshkit.server.rpc.leader.LeaderProposals;
 import io.meshkit.server.rpc.waiting.MemberCalls;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.NodeEndpoint;
 import io.meshkit.v1.PutIssuingPolicyRequest;
@@ -16,17 +15,14 @@ import io.omnirelay.transport.Route;
 import io.omnirelay.transport.Route.Response;
 import io.omnirelay.transport.tls.TlsWatcher;
 import java.security.SecureRandom;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Wires the components that issue certificates. A new workload or member exchanges a join token for its first
- * certificate, and renews that certificate later. This class provides the {@link Preprocessor}s that complete those
+ * certificate, and renews that certificate later. This class provides the preprocessors that complete those
  * requests before they enter the Raft log, the CA synchronization, and the HTTP route from which a joining process
  * fetches the servers' CA. Thread-safe.
  */
@@ -92,17 +88,11 @@ public final class BootstrapWiring {
         return new MemberRenewalHandler(joins, proposals);
     }
 
-    /** Returns the request preprocessors, keyed by the full name of the request message. */
-    public Map<String, Preprocessor> preprocessors() {
-        Map<String, Preprocessor> preprocessorsByRequest = new HashMap<>(tokens.preprocessors());
-        preprocessorsByRequest.putAll(joins.preprocessors());
-        preprocessorsByRequest.put(
-                NodeRpcHandlers.handlerKey(RevokeCertificatesRequest.getDefaultInstance()),
-                (request, principal) -> expandRevocationId((RevokeCertificatesRequest) request));
-        preprocessorsByRequest.put(
-                NodeRpcHandlers.handlerKey(PutIssuingPolicyRequest.getDefaultInstance()),
-                (request, principal) -> expandPolicyIds((PutIssuingPolicyRequest) request));
-        return preprocessorsByRequest;
+    public void addTo(RpcHandlers rpcs) {
+        tokens.addTo(rpcs);
+        joins.addTo(rpcs);
+        rpcs.before(RevokeCertificatesRequest.class, (request, _) -> expandRevocationId(request));
+        rpcs.before(PutIssuingPolicyRequest.class, (request, _) -> expandPolicyIds(request));
     }
 
     private PreprocessedRequest expandPolicyIds(PutIssuingPolicyRequest request) {
@@ -111,7 +101,7 @@ public final class BootstrapWiring {
         for (int i = 0; i < policy.getSpiffeIdsCount(); i++) {
             policy.setSpiffeIds(i, SpiffePaths.expand(quorumId, policy.getSpiffeIds(i)));
         }
-        return new PreprocessedRequest(expandedRequest.build(), UnaryOperator.identity());
+        return new PreprocessedRequest(expandedRequest.build());
     }
 
     /** Expands the request's SPIFFE id to the full form that certificates contain. */
@@ -121,8 +111,7 @@ public final class BootstrapWiring {
                         ? request.toBuilder()
                                 .setSpiffeId(SpiffePaths.expand(quorumId, request.getSpiffeId()))
                                 .build()
-                        : request,
-                UnaryOperator.identity());
+                        : request);
     }
 
     /** Returns the route that serves the CA certificates whose hash is in each join token. */

@@ -4,13 +4,11 @@ import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.access.JoinTokenText;
 import io.meshkit.server.access.TokenText;
-import io.meshkit.server.rpc.NodeRpcHandlers;
-import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
-import io.meshkit.server.rpc.RequestPreprocessors.Preprocessor;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.v1.IssueJoinTokenRequest;
 import io.meshkit.v1.IssueJoinTokenResponse;
 import java.security.SecureRandom;
-import java.util.Map;
 
 /**
  * Prepares IssueJoinToken requests for the Raft log. A join token is a secret that a new workload or member exchanges
@@ -31,11 +29,8 @@ public final class JoinTokens {
         this.memberAuthority = memberAuthority;
     }
 
-    /** Returns the request preprocessors, keyed by the full name of the request message. */
-    public Map<String, Preprocessor> preprocessors() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(IssueJoinTokenRequest.getDefaultInstance()),
-                (request, principal) -> issue((IssueJoinTokenRequest) request));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.before(IssueJoinTokenRequest.class, (request, _) -> issue(request));
     }
 
     private PreprocessedRequest issue(IssueJoinTokenRequest request) {

@@ -9,9 +9,8 @@ import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.NodeRpcHandlers;
-import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
-import io.meshkit.server.rpc.RequestPreprocessors.Preprocessor;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.v1.Attestation;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.JoinRequest;
@@ -81,13 +80,9 @@ public final class Joins {
         this.rateLimiter = rateLimiter;
     }
 
-    /** Returns the request preprocessors, keyed by the full name of the request message. */
-    public Map<String, Preprocessor> preprocessors() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(JoinRequest.getDefaultInstance()),
-                (request, principal) -> join((JoinRequest) request, principal),
-                NodeRpcHandlers.handlerKey(RenewCertificateRequest.getDefaultInstance()),
-                (request, principal) -> renew((RenewCertificateRequest) request, principal));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.before(JoinRequest.class, this::join);
+        rpcs.before(RenewCertificateRequest.class, this::renew);
     }
 
     private PreprocessedRequest join(JoinRequest request, Principal principal) {

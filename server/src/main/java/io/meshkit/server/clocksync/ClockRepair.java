@@ -9,10 +9,10 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.clock.CheckedClock;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.leader.LeaderProposals;
 import io.meshkit.server.rpc.leader.ReadBarrier;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.MutationOptions;
@@ -20,7 +20,6 @@ import io.meshkit.v1.RepairClockRequest;
 import io.meshkit.v1.RepairClockResponse;
 import io.meshkit.v1.RewindLogTimeRequest;
 import java.time.Instant;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,11 +29,10 @@ import java.util.concurrent.TimeUnit;
  */
 public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals proposals, ReadBarrier barrier) {
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(RepairClockRequest.getDefaultInstance()),
-                (request, principal, deadline) -> repair((RepairClockRequest) request, principal.name(), deadline));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(
+                RepairClockRequest.class,
+                (request, principal, deadline) -> repair(request, principal.name(), deadline));
     }
 
     public void register(MetricRegistry metrics) {

@@ -8,14 +8,16 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import io.meshkit.server.rpc.NodeRpcHandlers;
+import io.meshkit.server.access.Principal;
 import io.meshkit.server.rpc.Reads;
 import io.meshkit.server.rpc.Rpc;
 import io.meshkit.server.rpc.ServiceBinder;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.server.watch.WatchRpcHandlers;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeaseStatus;
+import io.meshkit.v1.ListLeasesResponse;
 import io.meshkit.v1.ShardDiff;
 import io.meshkit.v1.SimulateShardsRequest;
 import io.meshkit.v1.SimulationNode;
@@ -67,9 +69,9 @@ public final class ControlServices {
      * @param leases handles ListLeases
      * @param node this node's id
      */
-    public ControlServices(
-            Reads reads, NodeRpcHandlers leases, WatchRpcHandlers watches, String node, InstantSource clock) {
-        this.reads = new ControlReads(reads::execute, leases::leases);
+    public ControlServices(Reads reads, RpcHandlers rpcs, WatchRpcHandlers watches, String node, InstantSource clock) {
+        this.reads = new ControlReads(reads::execute, (request, deadline) ->
+                (ListLeasesResponse) rpcs.handle(request, Principal.current(), deadline));
         this.watches = watches;
         this.node = node;
         this.clock = clock;
@@ -175,7 +177,7 @@ public final class ControlServices {
                                             .map(LegacyRestMessages::event)
                                             .toList();
                                 }));
-        Map<MethodDescriptor<?, ?>, NodeRpcHandlers.Handler> unaryHandlers = Map.of(
+        Map<MethodDescriptor<?, ?>, RpcHandlers.Handler<Message>> unaryHandlers = Map.of(
                 ControlRestGrpc.getDiffControlShardsMethod(),
                 (request, principal, deadline) -> diff((DiffControlShardsRequest) request, deadline),
                 ControlRestGrpc.getSimulateControlShardsMethod(),

@@ -12,8 +12,8 @@ import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceFindings;
 import io.meshkit.domain.services.ServiceNames;
 import io.meshkit.domain.services.ServiceSummaries;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.v1.DownReason;
 import io.meshkit.v1.GetLeaseSummaryResponse;
 import io.meshkit.v1.GetServiceStatusRequest;
@@ -52,12 +52,8 @@ public record ServiceStatuses(
     /** The maximum number of failed endpoints shown per service when all services are listed. */
     private static final int FAILURES_MAX = 3;
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(GetServiceStatusRequest.getDefaultInstance()),
-                (request, principal, deadline) ->
-                        getServiceStatus(((GetServiceStatusRequest) request).getName(), deadline));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(GetServiceStatusRequest.class, (request, _, deadline) -> getServiceStatus(request.getName(), deadline));
     }
 
     public void register(MetricRegistry metrics) {

@@ -6,16 +6,14 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.experiments.ExperimentHandlers;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.raft.NodeId;
-import io.meshkit.server.rpc.NodeRpcHandlers;
-import io.meshkit.server.rpc.RequestPreprocessors;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Experiment;
 import io.meshkit.v1.ExperimentFault;
 import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.StartExperimentRequest;
 import java.util.List;
-import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /**
  * Checks a StartExperiment request before it enters the Raft log, and rejects a chaos experiment that the quorum cannot
@@ -25,11 +23,11 @@ import java.util.function.UnaryOperator;
  * @param steadyState checks the health of the members
  */
 public record ExperimentGate(SteadyState steadyState) {
-    /** Returns the request preprocessor, keyed by the request's full name. It leaves the request unchanged. */
-    public Map<String, RequestPreprocessors.Preprocessor> preprocessors() {
-        return Map.of(NodeRpcHandlers.handlerKey(StartExperimentRequest.getDefaultInstance()), (request, principal) -> {
-            checkCanStart((StartExperimentRequest) request);
-            return new RequestPreprocessors.PreprocessedRequest(request, UnaryOperator.identity());
+
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.before(StartExperimentRequest.class, (request, _) -> {
+            checkCanStart(request);
+            return new PreprocessedRequest(request);
         });
     }
 

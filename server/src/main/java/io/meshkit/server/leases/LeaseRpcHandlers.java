@@ -12,11 +12,11 @@ import io.meshkit.internal.v1.LeaseNodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.Rpc;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.MemberCalls;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.GetLeaseSummaryRequest;
 import io.meshkit.v1.GetLeaseSummaryResponse;
@@ -27,9 +27,7 @@ import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.ListLeasesRequest;
 import io.meshkit.v1.ListLeasesResponse;
 import io.meshkit.v1.ReleaseExpiryGuardRequest;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -89,23 +87,11 @@ public final class LeaseRpcHandlers {
         }
     }
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        Map<String, NodeRpcHandlers.Handler> handlers = new HashMap<>();
-        handlers.put(
-                NodeRpcHandlers.handlerKey(KeepAliveRequest.getDefaultInstance()),
-                (request, principal, deadline) -> keepAlive((KeepAliveRequest) request, principal, deadline));
-        handlers.put(
-                NodeRpcHandlers.handlerKey(ListLeasesRequest.getDefaultInstance()),
-                (request, principal, deadline) -> list((ListLeasesRequest) request, principal, deadline));
-        handlers.put(
-                NodeRpcHandlers.handlerKey(GetLeaseSummaryRequest.getDefaultInstance()),
-                (request, principal, deadline) -> summary(deadline));
-        handlers.put(
-                NodeRpcHandlers.handlerKey(ReleaseExpiryGuardRequest.getDefaultInstance()),
-                (request, principal, deadline) ->
-                        releaseExpiryGuard((ReleaseExpiryGuardRequest) request, principal, deadline));
-        return handlers;
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(KeepAliveRequest.class, this::keepAlive);
+        rpcs.on(ListLeasesRequest.class, this::list);
+        rpcs.on(GetLeaseSummaryRequest.class, (_, _, deadline) -> summary(deadline));
+        rpcs.on(ReleaseExpiryGuardRequest.class, this::releaseExpiryGuard);
     }
 
     /** Renews the leases as if the principal had sent a keep-alive. Returns at once, and reports no failure. */

@@ -7,17 +7,16 @@ import io.meshkit.internal.v1.FinalizeRequest;
 import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.MemberCalls;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.FinalizeUpgradeRequest;
 import io.meshkit.v1.ListQuorumMembersRequest;
 import io.meshkit.v1.RemoveQuorumMemberRequest;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
-import java.util.Map;
 
 /**
  * Handles the client RPCs that list, add, remove and replace Raft members, and that finalize a rolling upgrade. Any
@@ -29,22 +28,23 @@ import java.util.Map;
 public record MemberRpcHandlers(
         Replica replica, MembershipHandler membershipHandler, Upgrades upgrades, MemberCalls calls, LeaderRetry retry) {
 
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(ListQuorumMembersRequest.getDefaultInstance()),
-                (request, principal, deadline) -> list(deadline),
-                NodeRpcHandlers.handlerKey(FinalizeUpgradeRequest.getDefaultInstance()),
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(ListQuorumMembersRequest.class, (_, _, deadline) -> list(deadline));
+        rpcs.on(
+                FinalizeUpgradeRequest.class,
+                (request, principal, deadline) -> finalizeUpgrade(principal.name(), request, deadline));
+        rpcs.on(
+                AddQuorumMemberRequest.class,
                 (request, principal, deadline) ->
-                        finalizeUpgrade(principal.name(), (FinalizeUpgradeRequest) request, deadline),
-                NodeRpcHandlers.handlerKey(AddQuorumMemberRequest.getDefaultInstance()),
+                        change(changeRequest(principal.name()).setAdd(request), deadline));
+        rpcs.on(
+                RemoveQuorumMemberRequest.class,
                 (request, principal, deadline) ->
-                        change(changeRequest(principal.name()).setAdd((AddQuorumMemberRequest) request), deadline),
-                NodeRpcHandlers.handlerKey(RemoveQuorumMemberRequest.getDefaultInstance()),
-                (request, principal, deadline) -> change(
-                        changeRequest(principal.name()).setRemove((RemoveQuorumMemberRequest) request), deadline),
-                NodeRpcHandlers.handlerKey(ReplaceQuorumMemberRequest.getDefaultInstance()),
-                (request, principal, deadline) -> change(
-                        changeRequest(principal.name()).setReplace((ReplaceQuorumMemberRequest) request), deadline));
+                        change(changeRequest(principal.name()).setRemove(request), deadline));
+        rpcs.on(
+                ReplaceQuorumMemberRequest.class,
+                (request, principal, deadline) ->
+                        change(changeRequest(principal.name()).setReplace(request), deadline));
     }
 
     private static ChangeMembersRequest.Builder changeRequest(String principal) {

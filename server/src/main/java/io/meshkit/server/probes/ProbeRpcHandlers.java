@@ -6,7 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.SettableGauge;
 import io.meshkit.probes.ProbeMetric;
 import io.meshkit.probes.ProbeScheduler;
-import io.meshkit.server.rpc.NodeRpcHandlers;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.ListProbeHistoryRequest;
 import io.meshkit.v1.ListProbesRequest;
@@ -28,17 +28,12 @@ import org.slf4j.event.Level;
 public record ProbeRpcHandlers(ProbeScheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeRpcHandlers.class);
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(ListProbesRequest.getDefaultInstance()),
-                        (request, principal, deadline) -> toResponse(scheduler.latest()),
-                NodeRpcHandlers.handlerKey(ListProbeHistoryRequest.getDefaultInstance()),
-                        (request, principal, deadline) ->
-                                toResponse(scheduler.history(((ListProbeHistoryRequest) request).getName())),
-                NodeRpcHandlers.handlerKey(RunProbeRequest.getDefaultInstance()),
-                        (request, principal, deadline) -> toResponse(
-                                List.of(Waits.await(scheduler.run(((RunProbeRequest) request).getName()), deadline))));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(ListProbesRequest.class, (_, _, _) -> toResponse(scheduler.latest()));
+        rpcs.on(ListProbeHistoryRequest.class, (request, _, _) -> toResponse(scheduler.history(request.getName())));
+        rpcs.on(
+                RunProbeRequest.class,
+                (request, _, deadline) -> toResponse(List.of(Waits.await(scheduler.run(request.getName()), deadline))));
     }
 
     private static ProbeResults toResponse(List<ProbeResult> results) {

@@ -1,17 +1,14 @@
 package io.meshkit.server.rebalance;
 
-import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.ReadHeap;
-import io.meshkit.server.rpc.RequestPreprocessors;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.CreateRebalancePlanRequest;
-import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /**
  * Preprocesses CreateRebalancePlan requests, which plan moves of shards between workers. The node that receives a
@@ -26,16 +23,12 @@ public final class PlanPreprocessor {
         this.replica = replica;
     }
 
-    /** Returns the preprocessor, keyed by the full name of the request message. */
-    public static Map<String, RequestPreprocessors.Preprocessor> preprocessors(Replica replica) {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(CreateRebalancePlanRequest.getDefaultInstance()),
-                new PlanPreprocessor(replica)::addComputedMoves);
+    public static void addTo(RpcHandlers rpcs, Replica replica) {
+        rpcs.before(CreateRebalancePlanRequest.class, new PlanPreprocessor(replica)::addComputedMoves);
     }
 
-    private RequestPreprocessors.PreprocessedRequest addComputedMoves(Message request, Principal principal) {
-        CreateRebalancePlanRequest planRequest = (CreateRebalancePlanRequest) request;
-        if (planRequest.hasFound()) {
+    private PreprocessedRequest addComputedMoves(CreateRebalancePlanRequest request, Principal principal) {
+        if (request.hasFound()) {
             throw RegistryException.invalidField(
                     "found",
                     "the request must not set the field 'found', which the registry computes",
@@ -45,19 +38,13 @@ public final class PlanPreprocessor {
                 ReadHeap memory = new ReadHeap()) {
             // If the request lists its own moves, only the resulting load of each worker is computed. The identity
             // function leaves the response unchanged.
-            return new RequestPreprocessors.PreprocessedRequest(
-                    planRequest.toBuilder()
-                            .setFound(
-                                    planRequest.getMovesCount() == 0
-                                            ? Rebalancing.computeMoves(
-                                                    view, planRequest.getNamespace(), planRequest.getForce(), memory)
-                                            : Rebalancing.previewMoves(
-                                                    view,
-                                                    planRequest.getNamespace(),
-                                                    planRequest.getMovesList(),
-                                                    memory))
-                            .build(),
-                    UnaryOperator.identity());
+            return new PreprocessedRequest(request.toBuilder()
+                    .setFound(
+                            request.getMovesCount() == 0
+                                    ? Rebalancing.computeMoves(view, request.getNamespace(), request.getForce(), memory)
+                                    : Rebalancing.previewMoves(
+                                            view, request.getNamespace(), request.getMovesList(), memory))
+                    .build());
         }
     }
 }

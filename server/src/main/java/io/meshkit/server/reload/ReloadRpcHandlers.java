@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.config.ResolvedSettings.Difference;
-import io.meshkit.server.rpc.NodeRpcHandlers;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.v1.ListSettingsReloadsRequest;
 import io.meshkit.v1.ListSettingsReloadsResponse;
 import io.meshkit.v1.ReloadSettingsRequest;
@@ -12,7 +12,6 @@ import io.meshkit.v1.ReloadSettingsResponse;
 import io.meshkit.v1.SettingChange;
 import io.meshkit.v1.SettingsReload;
 import java.util.List;
-import java.util.Map;
 
 /** Handles the operator RPCs that list this node's configuration reloads and trigger an immediate one. Thread-safe. */
 public final class ReloadRpcHandlers {
@@ -24,13 +23,9 @@ public final class ReloadRpcHandlers {
         this.reloader = reloader;
     }
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(ListSettingsReloadsRequest.getDefaultInstance()),
-                (request, principal, deadline) -> list(),
-                NodeRpcHandlers.handlerKey(ReloadSettingsRequest.getDefaultInstance()),
-                (request, principal, deadline) -> reload(principal.name()));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(ListSettingsReloadsRequest.class, (_, _, _) -> list());
+        rpcs.on(ReloadSettingsRequest.class, (_, principal, _) -> reload(principal.name()));
     }
 
     private Message list() {

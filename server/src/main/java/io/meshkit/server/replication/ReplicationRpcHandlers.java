@@ -16,10 +16,11 @@ import io.meshkit.server.access.Principal;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.members.QuorumMembers;
 import io.meshkit.server.members.Roster;
-import io.meshkit.server.rpc.NodeRpcHandlers;
-import io.meshkit.server.rpc.RequestPreprocessors;
 import io.meshkit.server.rpc.leader.ReadBarrier;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
+import io.meshkit.server.rpc.waiting.RpcHandlers.Preprocessor;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ExchangeRegionStateRequest;
@@ -41,10 +42,7 @@ import io.meshkit.v1.RenewCertificateRequest;
 import io.meshkit.v1.RevokeCertificatesRequest;
 import io.meshkit.v1.VerifyReplicationRequest;
 import io.meshkit.v1.VerifyReplicationResponse;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /**
  * Handles the cross-region replication RPCs that do not go through the Raft log: reporting status, exchanging state
@@ -56,65 +54,49 @@ import java.util.function.UnaryOperator;
 public record ReplicationRpcHandlers(
         Regions regions, Replica replica, ReadBarrier barrier, DiskGate disk, CredentialSource credentials) {
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(GetReplicationStatusRequest.getDefaultInstance()),
-                        (request, principal, deadline) -> status(deadline),
-                NodeRpcHandlers.handlerKey(ExchangeRegionStateRequest.getDefaultInstance()),
-                        (request, principal, deadline) ->
-                                exchange(((ExchangeRegionStateRequest) request).getOwn(), principal, deadline),
-                NodeRpcHandlers.handlerKey(ListSharedCredentialsRequest.getDefaultInstance()),
-                        (request, principal, deadline) ->
-                                listCredentials((ListSharedCredentialsRequest) request, principal, deadline),
-                NodeRpcHandlers.handlerKey(ListRegionsRequest.getDefaultInstance()),
-                        (request, principal, deadline) -> listRegions(),
-                NodeRpcHandlers.handlerKey(VerifyReplicationRequest.getDefaultInstance()),
-                        (request, principal, deadline) -> verify((VerifyReplicationRequest) request, deadline));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(GetReplicationStatusRequest.class, (_, _, deadline) -> status(deadline));
+        rpcs.on(
+                ExchangeRegionStateRequest.class,
+                (request, principal, deadline) -> exchange(request.getOwn(), principal, deadline));
+        rpcs.on(ListSharedCredentialsRequest.class, this::listCredentials);
+        rpcs.on(ListRegionsRequest.class, (_, _, _) -> listRegions());
+        rpcs.on(VerifyReplicationRequest.class, (request, _, deadline) -> verify(request, deadline));
     }
 
-    /**
-     * Returns the given preprocessors, which amend a request before it enters the Raft log, with additions for multiple
-     * regions: a promotion gets the other regions' statuses, and the response to a join or certificate renewal gets
-     * their endpoints and CAs.
-     */
-    public Map<String, RequestPreprocessors.Preprocessor> extendPreprocessors(
-            Map<String, RequestPreprocessors.Preprocessor> preprocessors) {
-        Map<String, RequestPreprocessors.Preprocessor> result = new HashMap<>(preprocessors);
-        result.put(NodeRpcHandlers.handlerKey(PromoteRegionRequest.getDefaultInstance()), (request, principal) -> {
-            List<RegionStatus> statuses = RegionStatuses.refreshed(regions);
-            // Never leave the list empty: the state machine treats an empty list as the dry run of an approval request.
-            Message requestWithStatuses = ((PromoteRegionRequest) request)
-                    .toBuilder()
-                            .clearObserved()
-                            .addAllObserved(statuses.isEmpty() ? List.of(RegionStatus.getDefaultInstance()) : statuses)
-                            .build();
-            // The statuses may have fields of a feature level that this region has not reached.
-            Message supportedRequest = FeatureGatedFields.FOR_COMMANDS.stripFieldsAbove(
-                    regions.localState().getFeatureLevel(), requestWithStatuses);
-            return new RequestPreprocessors.PreprocessedRequest(supportedRequest, UnaryOperator.identity());
-        });
-        result.computeIfPresent(
-                NodeRpcHandlers.handlerKey(RevokeCertificatesRequest.getDefaultInstance()),
-                (name, original) ->
-                        // The original expands the SPIFFE id into this quorum's trust domain. Skips that if the id
-                        // already matches stored certificates.
-                        (request, principal) -> hasCertificates(((RevokeCertificatesRequest) request).getSpiffeId())
-                                ? new RequestPreprocessors.PreprocessedRequest(request, UnaryOperator.identity())
-                                : original.preprocess(request, principal));
-        // Adds the other regions' endpoints and CAs to the response, so that a workload can renew its certificate
-        // there.
-        for (Message rpc :
-                List.<Message>of(JoinRequest.getDefaultInstance(), RenewCertificateRequest.getDefaultInstance())) {
-            result.computeIfPresent(NodeRpcHandlers.handlerKey(rpc), (name, original) -> (request, principal) -> {
-                RequestPreprocessors.PreprocessedRequest preprocessed = original.preprocess(request, principal);
-                return new RequestPreprocessors.PreprocessedRequest(
+    /** Extends the preprocessors of certificates, which must have been added, and of promotions, for several regions. */
+    public void extendPreprocessors(RpcHandlers rpcs) {
+        rpcs.before(PromoteRegionRequest.class, (request, _) -> withRegionStatuses(request));
+        Preprocessor<Message> expandId = rpcs.preprocessorOf(RevokeCertificatesRequest.class);
+        // A SPIFFE id that already matches stored certificates is not expanded into this quorum's trust domain.
+        rpcs.before(
+                RevokeCertificatesRequest.class,
+                (request, principal) -> hasCertificates(request.getSpiffeId())
+                        ? new PreprocessedRequest(request)
+                        : expandId.preprocess(request, principal));
+        // A workload gets the other regions' endpoints and CAs, so that it can renew its certificate there.
+        for (Class<? extends Message> type : List.of(JoinRequest.class, RenewCertificateRequest.class)) {
+            Preprocessor<Message> original = rpcs.preprocessorOf(type);
+            rpcs.before(type, (request, principal) -> {
+                PreprocessedRequest preprocessed = original.preprocess(request, principal);
+                return new PreprocessedRequest(
                         preprocessed.request(),
                         response -> credentials.withRegions(
                                 (JoinResponse) preprocessed.completion().apply(response)));
             });
         }
-        return result;
+    }
+
+    private PreprocessedRequest withRegionStatuses(PromoteRegionRequest request) {
+        List<RegionStatus> statuses = RegionStatuses.refreshed(regions);
+        // Never leave the list empty: the state machine treats an empty list as the dry run of an approval request.
+        Message withStatuses = request.toBuilder()
+                .clearObserved()
+                .addAllObserved(statuses.isEmpty() ? List.of(RegionStatus.getDefaultInstance()) : statuses)
+                .build();
+        // The statuses may have fields of a feature level that this region has not reached.
+        return new PreprocessedRequest(FeatureGatedFields.FOR_COMMANDS.stripFieldsAbove(
+                regions.localState().getFeatureLevel(), withStatuses));
     }
 
     /** Returns true if certificates are stored for the SPIFFE id, which may be from another region's trust domain. */

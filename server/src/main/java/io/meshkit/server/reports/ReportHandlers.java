@@ -19,11 +19,11 @@ import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.Denials;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.admission.Permit;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.Reads;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.MemberCalls;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigInstance;
@@ -35,7 +35,6 @@ import io.meshkit.v1.GetConfigStatusResponse;
 import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.ReportConfigRequest;
 import io.meshkit.v1.ReportConfigResponse;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,13 +59,9 @@ public record ReportHandlers(
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1_000;
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(ReportConfigRequest.getDefaultInstance()),
-                (request, principal, deadline) -> report((ReportConfigRequest) request, principal, deadline),
-                NodeRpcHandlers.handlerKey(GetConfigStatusRequest.getDefaultInstance()),
-                (request, principal, deadline) -> status((GetConfigStatusRequest) request, principal, deadline));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(ReportConfigRequest.class, this::report);
+        rpcs.on(GetConfigStatusRequest.class, this::status);
     }
 
     /**

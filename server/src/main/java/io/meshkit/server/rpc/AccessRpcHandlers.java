@@ -11,13 +11,13 @@ import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.Spiffe;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.CanIResponse;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ReadInfo;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -37,11 +37,8 @@ public final class AccessRpcHandlers {
         this.access = access;
     }
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(CanIRequest.getDefaultInstance()),
-                (request, principal, deadline) -> canI((CanIRequest) request, principal, deadline));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(CanIRequest.class, this::canI);
     }
 
     private Message canI(CanIRequest request, Principal principal, Deadline deadline) {

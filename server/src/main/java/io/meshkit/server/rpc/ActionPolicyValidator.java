@@ -1,15 +1,11 @@
 package io.meshkit.server.rpc;
 
-import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
-import io.meshkit.server.rpc.RequestPreprocessors.Preprocessor;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
 import io.meshkit.v1.PutActionPolicyRequest;
-import java.util.Map;
 import java.util.SortedSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -21,18 +17,10 @@ import java.util.stream.Collectors;
 public final class ActionPolicyValidator {
     private ActionPolicyValidator() {}
 
-    /** Returns this check as a request preprocessor, keyed by the full name of the request message. */
-    public static Map<String, Preprocessor> preprocessors() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(PutActionPolicyRequest.getDefaultInstance()),
-                ActionPolicyValidator::validate);
-    }
-
-    private static PreprocessedRequest validate(Message request, Principal principal) {
-        PutActionPolicyRequest put = (PutActionPolicyRequest) request;
+    static PreprocessedRequest validate(PutActionPolicyRequest request, Principal principal) {
         SortedSet<String> mutations = RpcRule.mutationNames();
-        for (int i = 0; i < put.getActionPolicy().getVerbsCount(); i++) {
-            String rpcName = put.getActionPolicy().getVerbs(i);
+        for (int i = 0; i < request.getActionPolicy().getVerbsCount(); i++) {
+            String rpcName = request.getActionPolicy().getVerbs(i);
             // A policy lists RPC names ("verbs"), which may end in the wildcard *.
             boolean matchesMutation = rpcName.endsWith("*")
                     ? mutations.stream().anyMatch(rpc -> rpc.startsWith(rpcName.substring(0, rpcName.length() - 1)))
@@ -46,7 +34,7 @@ public final class ActionPolicyValidator {
                         suggestMutations(rpcName, mutations));
             }
         }
-        return new PreprocessedRequest(request, UnaryOperator.identity());
+        return new PreprocessedRequest(request);
     }
 
     private static String suggestMutations(String name, SortedSet<String> mutations) {

@@ -1,26 +1,22 @@
 package io.meshkit.server.rpc;
 
-import com.google.protobuf.Message;
 import io.meshkit.api.NameSuggester;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
-import io.meshkit.server.rpc.RequestPreprocessors.Preprocessor;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.Permission;
 import io.meshkit.v1.PutRoleRequest;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -45,15 +41,6 @@ final class GrantValidator {
 
     private GrantValidator() {}
 
-    /** Returns the given request preprocessors, plus those that validate GrantAccess and PutRole. */
-    static Map<String, Preprocessor> addValidators(Map<String, Preprocessor> preprocessors) {
-        Map<String, Preprocessor> result = new HashMap<>(preprocessors);
-        result.put(
-                NodeRpcHandlers.handlerKey(GrantAccessRequest.getDefaultInstance()), GrantValidator::validateBinding);
-        result.put(NodeRpcHandlers.handlerKey(PutRoleRequest.getDefaultInstance()), GrantValidator::validateRole);
-        return result;
-    }
-
     /**
      * Rejects a name that looks like a token's secret.
      *
@@ -69,27 +56,25 @@ final class GrantValidator {
         }
     }
 
-    private static PreprocessedRequest validateBinding(Message request, Principal principal) {
-        GrantAccessRequest grant = (GrantAccessRequest) request;
-        Binding binding = grant.getBinding();
+    static PreprocessedRequest validateBinding(GrantAccessRequest request, Principal principal) {
+        Binding binding = request.getBinding();
         requireNoSecret("binding.principal", binding.getPrincipal());
         requireNoSecret("binding.group", binding.getGroup());
-        if (!grant.getForce()) {
+        if (!request.getForce()) {
             requireKnown("binding.verbs", binding.getVerbsList());
             requireEffective(binding);
         }
-        return new PreprocessedRequest(request, UnaryOperator.identity());
+        return new PreprocessedRequest(request);
     }
 
-    private static PreprocessedRequest validateRole(Message request, Principal principal) {
-        PutRoleRequest put = (PutRoleRequest) request;
-        for (int i = 0; i < put.getRole().getPermissionsCount() && !put.getForce(); i++) {
-            Permission permission = put.getRole().getPermissions(i);
+    static PreprocessedRequest validateRole(PutRoleRequest request, Principal principal) {
+        for (int i = 0; i < request.getRole().getPermissionsCount() && !request.getForce(); i++) {
+            Permission permission = request.getRole().getPermissions(i);
             String field = "role.permissions[" + i + "].verbs";
             requireKnown(field, permission.getVerbsList());
             requireScope(field, permission.getVerbsList(), permission.getScope());
         }
-        return new PreprocessedRequest(request, UnaryOperator.identity());
+        return new PreprocessedRequest(request);
     }
 
     private static void requireKnown(String field, List<String> rpcNames) {

@@ -17,9 +17,10 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.VerbKind;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.NodeRpcHandlers.Handler;
 import io.meshkit.server.rpc.validation.RequestValidator;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
+import io.meshkit.server.rpc.waiting.RpcHandlers.Handler;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.Errors;
@@ -43,7 +44,7 @@ public final class ServiceBinder {
 
     private final Mutations mutations;
     private final Reads reads;
-    private final NodeRpcHandlers nodeRpcHandlers;
+    private final RpcHandlers rpcs;
     private final Function<ServiceDescriptor, ServerServiceDefinition> watches;
     private final LongSupplier requestTimeoutMs;
 
@@ -54,12 +55,12 @@ public final class ServiceBinder {
     public ServiceBinder(
             Mutations mutations,
             Reads reads,
-            NodeRpcHandlers nodeRpcHandlers,
+            RpcHandlers rpcs,
             Function<ServiceDescriptor, ServerServiceDefinition> watches,
             LongSupplier requestTimeoutMs) {
         this.mutations = mutations;
         this.reads = reads;
-        this.nodeRpcHandlers = nodeRpcHandlers;
+        this.rpcs = rpcs;
         this.watches = watches;
         this.requestTimeoutMs = requestTimeoutMs;
     }
@@ -92,7 +93,7 @@ public final class ServiceBinder {
     }
 
     /** Wraps a handler as a unary gRPC method, with validation, a deadline and error mapping. */
-    public ServerCallHandler<Message, Message> unary(Rpc rpc, Handler handler) {
+    public ServerCallHandler<Message, Message> unary(Rpc rpc, Handler<Message> handler) {
         return ServerCalls.asyncUnaryCall((request, observer) -> invoke(rpc, handler, request, observer));
     }
 
@@ -102,30 +103,30 @@ public final class ServiceBinder {
         return WireForm.whole(handle(handler(Rpc.of(method)), request, deadline));
     }
 
-    private Message handle(Handler handler, Message request, Deadline deadline) {
+    private Message handle(Handler<Message> handler, Message request, Deadline deadline) {
         // The validator looks up a record's stored version only if the record in the request is invalid.
         Message validatedRequest =
                 RequestValidator.validate(request, record -> StoredRecords.find(reads, record, deadline));
         return handler.handle(validatedRequest, Principal.current(), deadline);
     }
 
-    private Handler handler(Rpc rpc) {
+    private Handler<Message> handler(Rpc rpc) {
         Message request = Objects.requireNonNull(
                 ((PrototypeMarshaller<Message>) rpc.method().getRequestMarshaller()).getMessagePrototype());
         return switch (rpc.kind()) {
             case VERB_KIND_MUTATION -> {
                 check(Commands.isMutation(request.getDescriptorForType()), rpc, "an operation of Command");
-                yield (message, principal, deadline) -> mutations.handle(rpc, message, principal, deadline);
+                yield (message, principal, deadline) -> mutations.write(rpc, message, principal, deadline);
             }
             case VERB_KIND_READ -> {
                 ReadInfoFields fields = ReadInfoFields.of(
                         request.getDescriptorForType(), rpc.responsePrototype().getDescriptorForType());
                 RpcRule rule = rpc.access();
-                yield (message, principal, deadline) -> reads.handle(rule, fields, message, principal, deadline);
+                yield (message, principal, deadline) -> reads.read(rule, fields, message, principal, deadline);
             }
             case VERB_KIND_NODE -> {
-                check(nodeRpcHandlers.hasHandler(request), rpc, "a handler in NodeRpcHandlers");
-                yield nodeRpcHandlers::handle;
+                check(rpcs.hasHandler(request), rpc, "a handler in RpcHandlers");
+                yield rpcs::handle;
             }
             case VERB_KIND_WATCH ->
                 throw new IllegalStateException(
@@ -140,7 +141,7 @@ public final class ServiceBinder {
         }
     }
 
-    private void invoke(Rpc rpc, Handler handler, Message request, StreamObserver<Message> observer) {
+    private void invoke(Rpc rpc, Handler<Message> handler, Message request, StreamObserver<Message> observer) {
         // With a cancel handler set, responding to a cancelled call does not throw. Waiting code sees the cancellation
         // through the context.
         ((ServerCallStreamObserver<Message>) observer).setOnCancelHandler(() -> {});

@@ -1,13 +1,12 @@
 package io.meshkit.server.scrub;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.v1.GetScrubRequest;
 import io.meshkit.v1.GetScrubResponse;
 import io.meshkit.v1.StartScrubRequest;
 import io.meshkit.v1.StartScrubResponse;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +25,9 @@ public final class ScrubRpcHandlers {
         this.scrubber = scrubber;
     }
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(StartScrubRequest.getDefaultInstance()),
-                (request, principal, deadline) -> start((StartScrubRequest) request, deadline),
-                NodeRpcHandlers.handlerKey(GetScrubRequest.getDefaultInstance()),
-                (request, principal, deadline) -> get((GetScrubRequest) request, deadline));
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(StartScrubRequest.class, (request, _, deadline) -> start(request, deadline));
+        rpcs.on(GetScrubRequest.class, (request, _, deadline) -> get(request, deadline));
     }
 
     private StartScrubResponse start(StartScrubRequest request, Deadline deadline) {

@@ -2,8 +2,8 @@ package io.meshkit.server.wiring;
 
 import io.meshkit.server.access.DenialRecorder;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.rpc.AccessPreprocessors;
 import io.meshkit.server.rpc.AccessRpcHandlers;
-import io.meshkit.server.rpc.ActionPolicyValidator;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -24,8 +24,8 @@ final class AccessFeature {
                 context.node.liveConfig().value("record of denied attempts", AccessFeature::limits),
                 clientState.denials().unrecordedCounter());
         context.node.shutdownStack().add("denied attempts", recorder.start());
-        context.handlers.putAll(new AccessRpcHandlers(context.reads, clientState.access()).handlers());
-        context.preprocessors.putAll(ActionPolicyValidator.preprocessors());
+        new AccessRpcHandlers(context.reads, clientState.access()).addTo(context.rpcs);
+        AccessPreprocessors.addTo(context.rpcs, context.nodeServices.random());
     }
 
     private static DenialRecorder.Limits limits(ServerConfig config) {

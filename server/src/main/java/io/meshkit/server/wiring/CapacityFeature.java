@@ -58,6 +58,6 @@ final class CapacityFeature {
                 featureContext.clientState.hub()::watchers,
                 () -> liveConfig.get().watch().watchersMax(),
                 node.clock());
-        featureContext.handlers.putAll(capacity.handlers());
+        capacity.addTo(featureContext.rpcs);
     }
 }

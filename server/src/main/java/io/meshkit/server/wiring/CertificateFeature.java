@@ -11,10 +11,10 @@ final class CertificateFeature {
 
     static void register(FeatureContext api) {
         NodeServices nodeServices = api.nodeServices;
-        api.preprocessors.putAll(nodeServices.bootstrapping().preprocessors());
+        nodeServices.bootstrapping().addTo(api.rpcs);
         api.routes.add(nodeServices.bootstrapping().anchorRoute());
-        api.handlers.putAll(new AuthorityRpcHandlers(
+        new AuthorityRpcHandlers(
                         api.node.config(), nodeServices.authorities(), nodeServices.proposals(), api.node.clock())
-                .handlers());
+                .addTo(api.rpcs);
     }
 }

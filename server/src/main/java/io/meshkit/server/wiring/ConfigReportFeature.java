@@ -18,6 +18,6 @@ final class ConfigReportFeature {
                 context.reads,
                 context.clientState.access(),
                 context.clientState.denials());
-        context.handlers.putAll(reports.handlers());
+        reports.addTo(context.rpcs);
     }
 }

@@ -42,7 +42,7 @@ final class DiscoveryFeature {
         ServiceStatuses statuses =
                 new ServiceStatuses(node.config().node(), catalog, freshness, xds::clients, api.leases::summary);
         statuses.register(node.metrics());
-        api.handlers.putAll(statuses.handlers());
+        statuses.addTo(api.rpcs);
         api.addStreams("xDS streams", xds.bind(), xds);
         api.routes.add(new PrometheusTargets(discovery, freshness, api.clientState.access()).route(api.authenticator));
     }

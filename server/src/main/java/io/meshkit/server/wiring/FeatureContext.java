@@ -11,16 +11,13 @@ import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.experiments.ExpiredCertificate;
 import io.meshkit.server.leases.LeaseAuthorizer;
 import io.meshkit.server.leases.LeaseRpcHandlers;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.Reads;
-import io.meshkit.server.rpc.RequestPreprocessors;
 import io.meshkit.server.rpc.waiting.MemberCalls;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.omnirelay.transport.Route;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The dependencies that each feature of the client API may use, and the collections in which it registers its RPC
@@ -51,13 +48,8 @@ final class FeatureContext {
     final Admission admission;
     final Authenticator authenticator;
 
-    /** The handlers of RPCs that this node serves itself, by the full name of the request message. */
-    final Map<String, NodeRpcHandlers.Handler> handlers = new HashMap<>();
-    /**
-     * The preprocessors that validate or complete a mutation before it is proposed, by the full name of the request
-     * message.
-     */
-    final Map<String, RequestPreprocessors.Preprocessor> preprocessors = new HashMap<>();
+    final RpcHandlers rpcs = new RpcHandlers();
+
     /** Plain HTTP routes that are not defined in the protos. Each needs a row in {@link RouteTable}. */
     final List<Route> routes = new ArrayList<>();
     /** The gRPC services that the client ports serve. */

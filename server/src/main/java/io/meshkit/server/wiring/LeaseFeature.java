@@ -14,7 +14,7 @@ final class LeaseFeature {
     static void register(FeatureContext context) {
         Lessor lessor = context.clientState.lessor();
         context.node.shutdownStack().add("lessor", new BackgroundLoop("lessor", () -> tick(lessor)).start());
-        context.handlers.putAll(context.leases.handlers());
+        context.leases.addTo(context.rpcs);
     }
 
     private static void tick(Lessor lessor) throws InterruptedException {

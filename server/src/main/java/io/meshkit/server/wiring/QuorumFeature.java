@@ -15,15 +15,15 @@ final class QuorumFeature {
         NodeServices nodeServices = context.nodeServices;
         MemberRpcHandlers members = new MemberRpcHandlers(
                 context.replica, nodeServices.members(), nodeServices.upgrades(), context.calls, nodeServices.retry());
-        context.handlers.putAll(members.handlers());
+        members.addTo(context.rpcs);
         context.node
                 .shutdownStack()
                 .add("automatic upgrade", nodeServices.automaticUpgrade().start());
         ClockRepair repair = new ClockRepair(
                 nodeServices.clocks(), context.replica, nodeServices.proposals(), nodeServices.barrier());
         repair.register(context.node.metrics());
-        context.handlers.putAll(repair.handlers());
+        repair.addTo(context.rpcs);
         ScrubRpcHandlers scrubs = DamageChecks.startScrubs(context.node, context.replica, context.fatalHandler);
-        context.handlers.putAll(scrubs.handlers());
+        scrubs.addTo(context.rpcs);
     }
 }

@@ -14,6 +14,6 @@ final class RebalanceFeature {
                 .node
                 .shutdownStack()
                 .add("rebalancer", featureContext.clientState.rebalancer().start());
-        featureContext.preprocessors.putAll(PlanPreprocessor.preprocessors(featureContext.replica));
+        PlanPreprocessor.addTo(featureContext.rpcs, featureContext.replica);
     }
 }

@@ -7,9 +7,8 @@ import io.meshkit.server.compat.ControlServices;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.policy.TransportReports;
 import io.meshkit.server.rpc.Mutations;
-import io.meshkit.server.rpc.NodeRpcHandlers;
-import io.meshkit.server.rpc.RequestPreprocessors;
 import io.meshkit.server.rpc.ServiceBinder;
+import io.meshkit.server.rpc.StatusRpcHandlers;
 import io.meshkit.server.watch.WatchHub;
 import io.meshkit.server.watch.WatchLimits;
 import io.meshkit.server.watch.WatchRpcHandlers;
@@ -36,12 +35,12 @@ final class RecordFeature {
                 node.liveConfig().value("new watches", currentConfig -> WatchLimits.of(currentConfig.watch()));
         WatchRpcHandlers watches = new WatchRpcHandlers(
                 hub, limits, context.replica, context.reads, context.readAuthorizer, node.clusterId(), timeoutMs);
-        NodeRpcHandlers nodeRpcHandlers = nodeRpcHandlers(context);
+        statusHandlers(context).addTo(context.rpcs);
         ServiceBinder services =
-                new ServiceBinder(mutations(context), context.reads, nodeRpcHandlers, watches::bind, timeoutMs);
+                new ServiceBinder(mutations(context), context.reads, context.rpcs, watches::bind, timeoutMs);
         // The older OmniRelay control API, which translates its calls to the handlers above.
         ControlServices legacyServices = new ControlServices(
-                context.reads, nodeRpcHandlers, watches, node.config().node(), node.clock());
+                context.reads, context.rpcs, watches, node.config().node(), node.clock());
         context.services.addAll(services.bind());
         context.services.addAll(legacyServices.bind(services));
     }
@@ -59,13 +58,13 @@ final class RecordFeature {
                 RequestIds::next,
                 config.limits().requestBytesMax(),
                 RegistryState.machine(),
-                new RequestPreprocessors(context.nodeServices.random(), context.preprocessors),
+                context.rpcs,
                 context.clientState.denials(),
                 context.leases::keepAliveInBackground,
                 context.node.clock());
     }
 
-    private static NodeRpcHandlers nodeRpcHandlers(FeatureContext context) {
+    private static StatusRpcHandlers statusHandlers(FeatureContext context) {
         NodeContext node = context.node;
         TransportReports transport = new TransportReports(
                 node.config().node(),
@@ -74,12 +73,11 @@ final class RecordFeature {
                 context.clientState.livePolicy(),
                 context.clientState.downgrades(),
                 node.clock());
-        return new NodeRpcHandlers(
+        return new StatusRpcHandlers(
                 context.replica,
                 context.nodeServices.status(),
                 context.nodeServices.leadership(),
                 transport,
-                node.clock(),
-                context.handlers);
+                node.clock());
     }
 }

@@ -20,7 +20,7 @@ record ReloadFeature(Reloader reloader) {
         Consumer<String> applyLevel = Logging::level;
         Supplier<String> levelInEffect = Logging::level;
         node.liveConfig().register("log", currentConfig -> currentConfig.log().level(), applyLevel, levelInEffect);
-        api.handlers.putAll(new ReloadRpcHandlers(node.config().node(), reloader).handlers());
+        new ReloadRpcHandlers(node.config().node(), reloader).addTo(api.rpcs);
         api.routes.add(new TlsControl(node.certificates(), node.clock()).route());
     }
 }

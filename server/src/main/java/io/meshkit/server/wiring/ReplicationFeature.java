@@ -38,7 +38,7 @@ final class ReplicationFeature {
                 nodeServices.barrier(),
                 nodeServices.log().disk(),
                 clientState.sharedCredentials());
-        featureContext.handlers.putAll(rpcs.handlers());
-        featureContext.preprocessors.putAll(rpcs.extendPreprocessors(featureContext.preprocessors));
+        rpcs.addTo(featureContext.rpcs);
+        rpcs.extendPreprocessors(featureContext.rpcs);
     }
 }

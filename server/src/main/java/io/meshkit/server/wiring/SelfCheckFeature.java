@@ -29,8 +29,8 @@ final class SelfCheckFeature {
         NodeContext node = featureContext.node;
         SteadyState steadyState =
                 new SteadyState(featureContext.replica, featureContext.nodeServices.status(), featureContext.calls);
-        featureContext.preprocessors.putAll(new ExperimentGate(steadyState).preprocessors());
-        featureContext.handlers.putAll(new ProbeRpcHandlers(node.probes()).handlers());
+        new ExperimentGate(steadyState).addTo(featureContext.rpcs);
+        new ProbeRpcHandlers(node.probes()).addTo(featureContext.rpcs);
         ProbeStreams streams = new ProbeStreams(node.probes(), featureContext.clientState.access());
         featureContext.addStreams("streams of probes", streams.bindService(), streams);
         featureContext.afterOpening.add(expiredCertificateFault -> {

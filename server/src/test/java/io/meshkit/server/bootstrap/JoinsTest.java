@@ -12,7 +12,8 @@ import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.TestHandlers;
 import io.meshkit.v1.Attestation;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.JoinRequest;
@@ -122,9 +123,7 @@ class JoinsTest {
     }
 
     private PreprocessedRequest mint(JoinRequest request) {
-        return joins.preprocessors()
-                .get(JoinRequest.getDescriptor().getFullName())
-                .preprocess(request, caller("join"));
+        return TestHandlers.of(joins::addTo).preprocessorOf(JoinRequest.class).preprocess(request, caller("join"));
     }
 
     private RegistryException refused(JoinRequest request) {
@@ -260,8 +259,8 @@ class JoinsTest {
         JoinRequest request = asking(QUORUM, "j-1").build();
         RegistryException refusal = catchThrowableOfType(
                 RegistryException.class,
-                () -> joins.preprocessors()
-                        .get(JoinRequest.getDescriptor().getFullName())
+                () -> TestHandlers.of(joins::addTo)
+                        .preprocessorOf(JoinRequest.class)
                         .preprocess(request, caller("mtls")));
         assertThat(refusal.code()).isEqualTo(ErrorCode.FORBIDDEN);
     }
@@ -281,8 +280,8 @@ class JoinsTest {
                         GW1,
                         Credential.newBuilder().setMethod(method).setId("4a").build()),
                 Scope.SCOPE_UNSPECIFIED));
-        return joins.preprocessors()
-                .get(RenewCertificateRequest.getDescriptor().getFullName())
+        return TestHandlers.of(joins::addTo)
+                .preprocessorOf(RenewCertificateRequest.class)
                 .preprocess(request, holder);
     }
 

@@ -14,7 +14,8 @@ import io.meshkit.options.Scope;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.RequestPreprocessors.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.PreprocessedRequest;
+import io.meshkit.server.rpc.waiting.TestHandlers;
 import io.meshkit.v1.Attestation;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.IssueJoinTokenRequest;
@@ -129,8 +130,8 @@ class MemberJoinsTest {
                         .setSignature(ByteString.copyFrom(
                                 signed(PossessionProof.ofJoin(QUORUM, "j-1", spiffeId, keySha256())))))
                 .build();
-        return joins().preprocessors()
-                .get(JoinRequest.getDescriptor().getFullName())
+        return TestHandlers.of(joins()::addTo)
+                .preprocessorOf(JoinRequest.class)
                 .preprocess(request, caller("join/j-1", "join", "j-1"));
     }
 
@@ -213,8 +214,7 @@ class MemberJoinsTest {
     void issue_forWhoIsAMember_isRefused_andForANewOneNamesItsSpiffeId() throws Exception {
         JoinTokens tokens = new JoinTokens(
                 new SecureRandom(), QUORUM, new TrustFile(servers, "bootstrap.server-trust"), authority(null, null));
-        var minter =
-                tokens.preprocessors().get(IssueJoinTokenRequest.getDescriptor().getFullName());
+        var minter = TestHandlers.of(tokens::addTo).preprocessorOf(IssueJoinTokenRequest.class);
         Principal admin = caller("admin", "token", "t-1");
         IssueJoinTokenRequest.Builder request = IssueJoinTokenRequest.newBuilder();
 
@@ -279,8 +279,7 @@ class MemberJoinsTest {
                 .setCertificateRequest(SigningRequest.pem(keys))
                 .setSignature(ByteString.copyFrom(signed(PossessionProof.ofRenewal(QUORUM, "4a", keySha256()))))
                 .build();
-        var minter = joins().preprocessors()
-                .get(RenewCertificateRequest.getDescriptor().getFullName());
+        var minter = TestHandlers.of(joins()::addTo).preprocessorOf(RenewCertificateRequest.class);
 
         RegistryException refused = refusal(() -> minter.preprocess(request, caller(NODE4, "mtls", "4a")));
 

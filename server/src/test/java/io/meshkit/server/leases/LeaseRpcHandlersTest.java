@@ -12,10 +12,10 @@ import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.TestAccess;
 import io.meshkit.server.rpc.FakeReplica;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.leader.LeaderEvents;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.TestHandlers;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.KeepAliveRequest;
@@ -65,8 +65,7 @@ class LeaseRpcHandlersTest {
                 new LeaderRetry(replica, new LeaderEvents(replica), () -> 100),
                 new LeaseAuthorizer(
                         access, replica, null, TestAccess.denials(), new LeaseAuthorizer.OwnerChecks(replica)));
-        return leases.handlers()
-                .get(NodeRpcHandlers.handlerKey(request))
+        return TestHandlers.of(leases::addTo)
                 .handle(request, new Principal(access.grants(ROOT)), Deadline.inMs(timeoutMs));
     }
 

@@ -14,7 +14,6 @@ import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.watch.WatchFilter;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
-import io.meshkit.raft.NodeId;
 import io.meshkit.server.bootstrap.AuthorityRpcHandlers;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.clocksync.ClockRepair;
@@ -26,6 +25,7 @@ import io.meshkit.server.reload.ReloadRpcHandlers;
 import io.meshkit.server.replication.ReplicationRpcHandlers;
 import io.meshkit.server.reports.ReportHandlers;
 import io.meshkit.server.rpc.capacity.CapacityRpcHandlers;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.server.scrub.ScrubRpcHandlers;
 import io.meshkit.server.watch.WatchLimits;
 import io.meshkit.server.watch.WatchRpcHandlers;
@@ -34,10 +34,8 @@ import io.meshkit.v1.Command;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -99,30 +97,21 @@ class ContractTest {
         }
     }
 
-    private NodeRpcHandlers nodeVerbs() {
-        return new NodeRpcHandlers(
-                replica,
-                null,
-                new LeadershipTransfer(replica, List::<NodeId>of, null),
-                null,
-                NodeClock.system(),
-                more());
-    }
-
-    private Map<String, NodeRpcHandlers.Handler> more() {
-        Map<String, NodeRpcHandlers.Handler> all =
-                new HashMap<>(new LeaseRpcHandlers(replica, null, null, null, null).handlers());
-        all.putAll(new MemberRpcHandlers(replica, null, null, null, null).handlers());
-        all.putAll(new AccessRpcHandlers(null, null).handlers());
-        all.putAll(new ReplicationRpcHandlers(null, null, null, null, null).handlers());
-        all.putAll(new CapacityRpcHandlers(replica, null, null, null, null, () -> 0, () -> 0, null).handlers());
-        all.putAll(new ReloadRpcHandlers("n", null).handlers());
-        all.putAll(new ProbeRpcHandlers(null).handlers());
-        all.putAll(new ScrubRpcHandlers(null).handlers());
-        all.putAll(new ClockRepair(null, null, null, null).handlers());
-        all.putAll(new AuthorityRpcHandlers(null, null, null, null).handlers());
-        all.putAll(new ServiceStatuses("n", null, null, null, null).handlers());
-        all.putAll(new ReportHandlers(null, null, null, null, null, null, null).handlers());
+    private RpcHandlers nodeVerbs() {
+        RpcHandlers all = new RpcHandlers();
+        new StatusRpcHandlers(replica, null, null, null, NodeClock.system()).addTo(all);
+        new LeaseRpcHandlers(replica, null, null, null, null).addTo(all);
+        new MemberRpcHandlers(replica, null, null, null, null).addTo(all);
+        new AccessRpcHandlers(null, null).addTo(all);
+        new ReplicationRpcHandlers(null, null, null, null, null).addTo(all);
+        new CapacityRpcHandlers(replica, null, null, null, null, () -> 0, () -> 0, null).addTo(all);
+        new ReloadRpcHandlers("n", null).addTo(all);
+        new ProbeRpcHandlers(null).addTo(all);
+        new ScrubRpcHandlers(null).addTo(all);
+        new ClockRepair(null, null, null, null).addTo(all);
+        new AuthorityRpcHandlers(null, null, null, null).addTo(all);
+        new ServiceStatuses("n", null, null, null, null).addTo(all);
+        new ReportHandlers(null, null, null, null, null, null, null).addTo(all);
         return all;
     }
 

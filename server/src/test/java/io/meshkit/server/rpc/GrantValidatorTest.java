@@ -7,6 +7,8 @@ import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.TestAccess;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
+import io.meshkit.server.rpc.waiting.TestHandlers;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssueTokenRequest;
@@ -14,17 +16,16 @@ import io.meshkit.v1.Permission;
 import io.meshkit.v1.PutRoleRequest;
 import io.meshkit.v1.Role;
 import java.security.SecureRandom;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GrantValidatorTest {
-    private final RequestPreprocessors minting = new RequestPreprocessors(new SecureRandom(), Map.of());
+    private final RpcHandlers minting = TestHandlers.of(rpcs -> AccessPreprocessors.addTo(rpcs, new SecureRandom()));
 
     private void mint(Message request) {
-        minting.preprocess(request, TestAccess.principal("ann", Scope.SCOPE_ADMIN));
+        minting.preprocessorOf(request.getClass()).preprocess(request, TestAccess.principal("ann", Scope.SCOPE_ADMIN));
     }
 
     private RegistryException refusal(Message request) {

@@ -27,6 +27,7 @@ import io.meshkit.server.rpc.leader.LeaderProposals;
 import io.meshkit.server.rpc.leader.LeaderRetry;
 import io.meshkit.server.rpc.leader.ReadBarrier;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.TestHandlers;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.ErrorDetail.Applied;
@@ -47,7 +48,6 @@ import io.omnirelay.transport.WireForm;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -78,7 +78,7 @@ class MutationsTest {
             () -> "made-" + idsMade.incrementAndGet(),
             2_000,
             new RegistryStateMachine(),
-            new RequestPreprocessors(new SecureRandom(), Map.of()),
+            TestHandlers.of(rpcs -> AccessPreprocessors.addTo(rpcs, new SecureRandom())),
             TestAccess.denials(),
             (ids, principal) -> renewed.addAll(ids),
             NodeClock.system());
@@ -91,8 +91,8 @@ class MutationsTest {
     }
 
     private Message sendTwice(MethodDescriptor<?, ?> rpc, Message request) {
-        mutations.handle(Rpc.of(rpc), request, TESTER, Deadline.inMs(5_000));
-        return WireForm.whole(mutations.handle(Rpc.of(rpc), request, TESTER, Deadline.inMs(5_000)));
+        mutations.write(Rpc.of(rpc), request, TESTER, Deadline.inMs(5_000));
+        return WireForm.whole(mutations.write(Rpc.of(rpc), request, TESTER, Deadline.inMs(5_000)));
     }
 
     private static MutationOptions requestId(String id) {
@@ -104,7 +104,7 @@ class MutationsTest {
     }
 
     private PeerMutationResponse register(RegisterPeerRequest request) {
-        return (PeerMutationResponse) WireForm.whole(mutations.handle(verb, request, TESTER, Deadline.inMs(5_000)));
+        return (PeerMutationResponse) WireForm.whole(mutations.write(verb, request, TESTER, Deadline.inMs(5_000)));
     }
 
     private Future<PeerMutationResponse> registerAsync(String id) {
@@ -222,7 +222,7 @@ class MutationsTest {
 
         RegistryException refusal = catchThrowableOfType(
                 RegistryException.class,
-                () -> mutations.handle(verb, registration("p1", "first"), other, Deadline.inMs(2_000)));
+                () -> mutations.write(verb, registration("p1", "first"), other, Deadline.inMs(2_000)));
 
         assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
     }

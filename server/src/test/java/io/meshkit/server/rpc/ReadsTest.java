@@ -73,7 +73,7 @@ class ReadsTest {
 
     private GetPeerResponse get(GetPeerRequest request, Principal principal, long deadlineMs) {
         return WireForm.whole(
-                (GetPeerResponse) reads.handle(RULE, fields, request, principal, Deadline.inMs(deadlineMs)));
+                (GetPeerResponse) reads.read(RULE, fields, request, principal, Deadline.inMs(deadlineMs)));
     }
 
     private ErrorCode failure(ReadOptions.Builder options) {
@@ -193,7 +193,7 @@ class ReadsTest {
 
         assertThat(catchThrowableOfType(
                                 RegistryException.class,
-                                () -> reads.handle(RULE, fields, request, TESTER, Deadline.inMs(1_000)))
+                                () -> reads.read(RULE, fields, request, TESTER, Deadline.inMs(1_000)))
                         .code())
                 .isEqualTo(ErrorCode.NOT_FOUND);
     }

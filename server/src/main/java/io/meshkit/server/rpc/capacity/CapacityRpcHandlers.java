@@ -9,7 +9,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DirectorySize;
-import io.meshkit.server.rpc.NodeRpcHandlers;
+import io.meshkit.server.rpc.waiting.RpcHandlers;
 import io.meshkit.server.upkeep.PeerRetention;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.GetCapacityRequest;
@@ -59,11 +59,8 @@ public final class CapacityRpcHandlers {
         this.clock = clock;
     }
 
-    /** Returns the handlers, keyed by the full name of the request message. */
-    public Map<String, NodeRpcHandlers.Handler> handlers() {
-        return Map.of(
-                NodeRpcHandlers.handlerKey(GetCapacityRequest.getDefaultInstance()),
-                (request, principal, deadline) -> capacity());
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(GetCapacityRequest.class, (_, _, _) -> capacity());
     }
 
     private Message capacity() {

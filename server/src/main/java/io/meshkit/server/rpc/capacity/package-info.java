@@ -1,7 +1,7 @@
 /**
  * Reports the registry's resource usage and limits, through the {@code GetCapacity} RPC and as metrics.
  *
- * <p>Called by {@link io.meshkit.server.rpc.NodeRpcHandlers} and by metrics scrapes. It is read-only.
+ * <p>It is read-only.
  */
 @NullMarked
 package io.meshkit.server.rpc.capacity;

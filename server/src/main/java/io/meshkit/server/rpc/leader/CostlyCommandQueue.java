@@ -5,6 +5,7 @@ import io.meshkit.server.admission.TurnQueue;
 import io.meshkit.server.rpc.waiting.Deadline;
 import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.CommandOutcome;
+import java.util.function.Supplier;
 
 /**
  * Limits the concurrency of expensive commands (ADR-0039). The state machine postpones a command that it cannot afford
@@ -15,30 +16,22 @@ public final class CostlyCommandQueue {
     /** At most two commands run at a time, and at most one per principal. */
     private final TurnQueue queue = TurnQueue.withoutRefusals(2, 1);
 
-    /** One attempt at a command. */
-    public interface Attempt {
-        /**
-         * Executes the command once.
-         *
-         * @param mayBeCostly true if the command holds a slot in the queue, and so may use much memory and time
-         */
-        CommandOutcome execute(boolean mayBeCostly);
-    }
-
     /**
-     * Runs the attempt, and retries while it is postponed.
+     * If the command was postponed, waits for the principal's turn, and repeats the attempt until it is not.
      *
+     * @param first the outcome of the first attempt
      * @return the outcome, which is a postponement only if time has run out or the leader is gone
      */
-    public CommandOutcome run(String principal, Deadline deadline, Attempt attempt) {
-        CommandOutcome outcome = attempt.execute(false);
+    public CommandOutcome repeat(
+            String principal, CommandOutcome first, Deadline deadline, Supplier<CommandOutcome> attempt) {
+        CommandOutcome outcome = first;
         if (!outcome.getPostponed()) {
             return outcome;
         }
         try (TurnQueue.Turn turn = queue.join(principal)) {
             Waits.await(turn.whenStarted(), deadline);
             while (outcome.getPostponed() && !deadline.passed()) {
-                outcome = attempt.execute(true);
+                outcome = attempt.get();
             }
             return outcome;
         } catch (RegistryException e) {

@@ -8,6 +8,7 @@ import io.meshkit.server.rpc.waiting.Waits;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Submits a command to the Raft leader from any node, and waits for its outcome. It proposes locally if this node leads
@@ -57,8 +58,8 @@ public final class LeaderProposals {
      * @param lingerMs how long, over all attempts, the command may wait to share a log entry with others
      */
     public CommandOutcome submit(Command command, Deadline deadline, long lingerMs) {
-        return costlyQueue.run(
-                command.getPrincipal(), deadline, mayBeCostly -> submitOnce(command, deadline, lingerMs));
+        Supplier<CommandOutcome> attempt = () -> submitOnce(command, deadline, lingerMs);
+        return costlyQueue.repeat(command.getPrincipal(), attempt.get(), deadline, attempt);
     }
 
     /** Returns the queue that all expensive commands of this node share. */

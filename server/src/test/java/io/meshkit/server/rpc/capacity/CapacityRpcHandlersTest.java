@@ -15,9 +15,9 @@ import io.meshkit.server.admission.CallKind;
 import io.meshkit.server.admission.Permit;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.rpc.FakeReplica;
-import io.meshkit.server.rpc.NodeRpcHandlers;
 import io.meshkit.server.rpc.Peers;
 import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.rpc.waiting.TestHandlers;
 import io.meshkit.server.upkeep.PeerRetention;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.GetCapacityRequest;
@@ -46,7 +46,7 @@ class CapacityRpcHandlersTest {
     private final Admission admission = new Admission(() -> LIMITS, () -> 0, new MetricRegistry());
 
     private GetCapacityResponse capacity() {
-        return (GetCapacityResponse) new CapacityRpcHandlers(
+        return (GetCapacityResponse) TestHandlers.of(new CapacityRpcHandlers(
                         replica,
                         () -> new ServerConfig.Journal(1_000, 2_000, 0, 1),
                         () -> new PeerRetention("auto", 1_000),
@@ -54,9 +54,7 @@ class CapacityRpcHandlersTest {
                         admission,
                         () -> 3,
                         () -> 10,
-                        InstantSource.system())
-                .handlers()
-                .get(NodeRpcHandlers.handlerKey(GetCapacityRequest.getDefaultInstance()))
+                        InstantSource.system())::addTo)
                 .handle(
                         GetCapacityRequest.getDefaultInstance(),
                         TestAccess.principal("tester", Scope.SCOPE_OBSERVE),

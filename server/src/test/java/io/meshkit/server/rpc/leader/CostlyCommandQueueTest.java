@@ -17,7 +17,7 @@ class CostlyCommandQueueTest {
     private final CostlyCommandQueue turns = new CostlyCommandQueue();
 
     private CommandOutcome costly(String principal, long ms, Supplier<CommandOutcome> inTurn) {
-        return turns.run(principal, Deadline.inMs(ms), hasTurn -> hasTurn ? inTurn.get() : POSTPONED);
+        return turns.repeat(principal, POSTPONED, Deadline.inMs(ms), inTurn);
     }
 
     @Test
@@ -26,7 +26,7 @@ class CostlyCommandQueueTest {
             assertThat(costly("a", 1, () -> DONE)).isEqualTo(POSTPONED);
             return costly("b", 60_000, () -> {
                 assertThat(costly("c", 1, () -> DONE)).isEqualTo(POSTPONED);
-                return turns.run("a", Deadline.inMs(60_000), hasTurn -> DONE);
+                return turns.repeat("a", DONE, Deadline.inMs(60_000), () -> POSTPONED);
             });
         });
 
