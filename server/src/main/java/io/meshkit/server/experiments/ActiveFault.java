@@ -57,7 +57,7 @@ public final class ActiveFault implements ServerInterceptor {
         this.burstEndNanos = nanoClock.getAsLong();
     }
 
-    void begin(Experiment experiment, long durationMs) {
+    public void begin(Experiment experiment, long durationMs) {
         fault = new Fault(
                 experiment,
                 nanoClock.getAsLong() + TimeUnit.MILLISECONDS.toNanos(durationMs),
@@ -65,15 +65,15 @@ public final class ActiveFault implements ServerInterceptor {
                 new LongAdder());
     }
 
-    void lift() {
+    public void lift() {
         fault.lifted().countDown();
     }
 
-    void countEffect() {
+    public void countEffect() {
         fault.effects().increment();
     }
 
-    boolean isEnabled() {
+    public boolean isEnabled() {
         return enabled.getAsBoolean();
     }
 

@@ -83,7 +83,7 @@ public final class Buckets implements Metric {
         sum.add(value);
     }
 
-    HistogramDataPointSnapshot snapshot(Labels labels) {
+    public HistogramDataPointSnapshot snapshot(Labels labels) {
         ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
         for (int i = 0; i < bounds.length; i++) {
             buckets.bucket(bounds[i] * exportScale, counts[i].sum());

@@ -90,7 +90,7 @@ public final class Redaction {
     }
 
     /** Returns the event itself if there is nothing to remove, and otherwise a copy. */
-    static ILoggingEvent redactEvent(ILoggingEvent event) {
+    public static ILoggingEvent redactEvent(ILoggingEvent event) {
         return new Redaction().redact(event);
     }
 

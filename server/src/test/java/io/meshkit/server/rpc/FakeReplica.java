@@ -50,7 +50,7 @@ public final class FakeReplica implements Replica {
     final List<RegistryException> proposalFailures = new ArrayList<>();
 
     /** What the next transfers of leadership fail with, in order. */
-    final List<RegistryException> transferFailures = new ArrayList<>();
+    public final List<RegistryException> transferFailures = new ArrayList<>();
 
     /** What it says when it is asked whether a leader is gone. */
     public BiFunction<NodeId, Long, LeaderLossVote> losses = (leader, inTerm) -> new LeaderLossVote(false, -1, -1);
