@@ -180,14 +180,14 @@
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
         <excludes>
-          <exclude>io/meshkit/server/console/*</exclude>
+          <exclude>io/meshkit/server/api/console/*</exclude>
         </excludes>
       </resource>
       <resource>
         <!-- JavaScript has its own ${…}. -->
         <directory>src/main/resources</directory>
         <includes>
-          <include>io/meshkit/server/console/*</include>
+          <include>io/meshkit/server/api/console/*</include>
         </includes>
       </resource>
     </resources>
@@ -233,7 +233,7 @@
                 <signaturesFile>${project.basedir}/src/forbidden-apis/wall-clock.txt</signaturesFile>
               </signaturesFiles>
               <excludes>
-                <exclude>io/meshkit/server/clock/SystemClock.class</exclude>
+                <exclude>io/meshkit/server/runtime/clock/SystemClock.class</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -5,15 +5,15 @@ import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.identity.LostData;
-import io.meshkit.server.clock.CheckedClock;
-import io.meshkit.server.clock.NodeClock;
-import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.lifecycle.LivenessReporter;
-import io.meshkit.server.lifecycle.ServerHook;
-import io.meshkit.server.lifecycle.StartSequence;
-import io.meshkit.server.reload.LiveConfig;
-import io.meshkit.server.reload.Reloader;
-import io.meshkit.server.scrub.MemberData;
+import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.Reloader;
+import io.meshkit.server.quorum.damage.MemberData;
+import io.meshkit.server.runtime.clock.CheckedClock;
+import io.meshkit.server.runtime.clock.NodeClock;
+import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.lifecycle.LivenessReporter;
+import io.meshkit.server.runtime.lifecycle.ServerHook;
+import io.meshkit.server.runtime.lifecycle.StartSequence;
 import io.meshkit.storage.CorruptionException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -278,8 +278,10 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
             }
             LOG.error(
                     "This node has stopped trying to repair itself: {}. Restarting it {} times within an hour has not"
-                            + " helped. If omnirelay quorum status shows a majority that is ready without it, stop it, move"
-                            + " its data directory {} aside and start it: it then copies their data. Otherwise keep the directory,"
+                            + " helped. If omnirelay quorum status shows a majority that is ready without it, stop it,"
+                            + " move"
+                            + " its data directory {} aside and start it: it then copies their data. Otherwise keep the"
+                            + " directory,"
                             + " and check the disk and the network",
                     reason,
                     RESTARTS_MAX,

@@ -1,7 +1,7 @@
 package io.meshkit.server;
 
-import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.ConfigSources;
+import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.config.ConfigSources;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.ConfigSources;
+import io.meshkit.server.node.reload.ConfigCheck;
 import io.meshkit.server.process.QuorumFiles;
-import io.meshkit.server.reload.ConfigCheck;
+import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.config.ConfigSources;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -3,11 +3,11 @@ package io.meshkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.meshkit.server.discovery.xds.AdsClient;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestPorts;
 import io.meshkit.server.process.TestQuorum;
-import io.meshkit.server.xds.AdsClient;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerServiceGrpc;

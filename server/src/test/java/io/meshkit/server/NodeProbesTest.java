@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
-import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.config.ServerConfig;
-import io.meshkit.server.probes.NodeProbes;
+import io.meshkit.server.observe.probes.NodeProbes;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.v1.ProbeResult;
 import io.meshkit.v1.ProbeServiceGrpc;
 import io.meshkit.v1.ProbeState;

@@ -12,7 +12,7 @@ import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.raft.ratis.OfflineReplica;
-import io.meshkit.server.wiring.RegistryState;
+import io.meshkit.server.node.RegistryState;
 import io.meshkit.storage.rocksdb.RocksDbStore;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.MutationOptions;

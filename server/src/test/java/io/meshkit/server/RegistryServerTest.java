@@ -2,8 +2,8 @@ package io.meshkit.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.server.runtime.config.ServerConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;

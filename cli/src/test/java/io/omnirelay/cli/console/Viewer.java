@@ -2,8 +2,8 @@ package io.omnirelay.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.server.rpc.Contract;
-import io.meshkit.server.rpc.Rpc;
+import io.meshkit.server.api.Contract;
+import io.meshkit.server.api.Rpc;
 import io.omnirelay.cli.Cli;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.lifecycle;
 
 import io.meshkit.jepsen.clock.FakeClock;
-import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.runtime.clock.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.lifecycle;
 
 import io.meshkit.server.EmbeddedNode;
-import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.runtime.clock.NodeClock;
 import io.omnirelay.pki.Pem;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.released;
 
-import io.meshkit.server.config.Settings;
 import io.meshkit.server.observe.MetricFamilies;
+import io.meshkit.server.runtime.config.Settings;
 import io.omnirelay.cli.HelpPages;
 import java.util.List;
 import java.util.Set;

@@ -11,7 +11,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.options.Annotations;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbRule;
-import io.meshkit.server.config.Settings;
+import io.meshkit.server.runtime.config.Settings;
 import io.omnirelay.cli.ClassFiles;
 import io.omnirelay.transport.transcoding.HttpBinding;
 import java.lang.reflect.Method;

@@ -7,7 +7,7 @@ import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.Queries;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.query.QueryResult;
-import io.meshkit.server.policy.PolicyRule;
+import io.meshkit.server.api.policy.PolicyRule;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.v1.GetStateHashRequest;

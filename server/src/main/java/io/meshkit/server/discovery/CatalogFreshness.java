@@ -1,7 +1,7 @@
 package io.meshkit.server.discovery;
 
-import io.meshkit.server.rpc.leader.ReadBarrier;
-import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.quorum.proposals.ReadBarrier;
+import io.meshkit.server.runtime.calls.Deadline;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

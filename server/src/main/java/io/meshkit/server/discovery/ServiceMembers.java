@@ -3,7 +3,7 @@ package io.meshkit.server.discovery;
 import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.services.ServiceInstance;
 import io.meshkit.domain.services.ServiceSelector;
-import io.meshkit.server.admission.MessageSizes;
+import io.meshkit.server.security.admission.MessageSizes;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Service;

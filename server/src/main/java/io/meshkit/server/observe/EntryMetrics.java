@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.domain.Applied;
 import io.meshkit.raft.ApplyListener;
+import io.meshkit.server.runtime.telemetry.Buckets;
 
 /**
  * Updates metrics for each applied Raft log entry: the number of new revisions, and the number of commands per entry,

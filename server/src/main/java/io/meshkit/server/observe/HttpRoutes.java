@@ -1,9 +1,9 @@
 package io.meshkit.server.observe;
 
-import io.meshkit.server.access.Principal;
-import io.meshkit.server.rpc.status.QuorumStatus;
-import io.meshkit.server.rpc.status.Readiness;
-import io.meshkit.server.rpc.waiting.Deadline;
+import io.meshkit.server.quorum.status.QuorumStatus;
+import io.meshkit.server.quorum.status.Readiness;
+import io.meshkit.server.runtime.calls.Deadline;
+import io.meshkit.server.runtime.calls.Principal;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.omnirelay.transport.Route;
 import io.omnirelay.transport.Route.Response;

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.meshkit.server.runtime.telemetry.Redaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

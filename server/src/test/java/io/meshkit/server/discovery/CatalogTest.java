@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
-import io.meshkit.server.rpc.FakeReplica;
+import io.meshkit.server.api.FakeReplica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;

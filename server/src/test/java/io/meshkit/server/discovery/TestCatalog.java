@@ -1,7 +1,7 @@
 package io.meshkit.server.discovery;
 
 import io.meshkit.domain.Commands;
-import io.meshkit.server.rpc.FakeReplica;
+import io.meshkit.server.api.FakeReplica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RegisterPeerRequest;

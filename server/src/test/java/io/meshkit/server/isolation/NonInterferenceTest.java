@@ -5,9 +5,9 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import com.google.common.collect.Sets;
 import io.meshkit.options.Scope;
+import io.meshkit.server.api.Rpc;
+import io.meshkit.server.discovery.xds.AdsClient;
 import io.meshkit.server.process.QuorumFiles;
-import io.meshkit.server.rpc.Rpc;
-import io.meshkit.server.xds.AdsClient;
 import io.meshkit.testing.Samples;
 import io.meshkit.v1.PeerStatus;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.meshkit.server.isolation;
 
-import io.meshkit.server.leases.SimulatedMesh;
+import io.meshkit.server.leader.leases.SimulatedMesh;
 import io.meshkit.v1.PeerStatus;
 import java.util.ArrayList;
 import java.util.List;

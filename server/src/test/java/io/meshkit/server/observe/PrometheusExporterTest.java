@@ -6,6 +6,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.server.observe.MetricFamily.Type;
+import io.meshkit.server.runtime.telemetry.Buckets;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

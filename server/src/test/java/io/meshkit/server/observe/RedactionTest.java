@@ -12,6 +12,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.server.runtime.telemetry.Redaction;
 import io.meshkit.v1.ConfigText;
 import io.omnirelay.transport.json.ProtoJson;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.meshkit.server.process;
 
-import io.meshkit.server.access.Tokens;
+import io.meshkit.server.security.access.Tokens;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;

@@ -17,7 +17,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.server.InJvmNode;
-import io.meshkit.server.clock.AdjustableClock;
+import io.meshkit.server.runtime.clock.AdjustableClock;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;

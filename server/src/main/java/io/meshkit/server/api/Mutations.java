@@ -1,0 +1,223 @@
+package io.meshkit.server.api;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.domain.kernel.Dedupe;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.options.Scope;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.quorum.proposals.LeaderProposals;
+import io.meshkit.server.quorum.proposals.ReadBarrier;
+import io.meshkit.server.runtime.calls.Deadline;
+import io.meshkit.server.runtime.calls.PreprocessedRequest;
+import io.meshkit.server.runtime.calls.Principal;
+import io.meshkit.server.runtime.calls.RpcHandlers;
+import io.meshkit.server.runtime.calls.Waits;
+import io.meshkit.server.security.access.Denials;
+import io.meshkit.server.security.admission.ConnectionBurst;
+import io.meshkit.server.security.admission.TurnQueue;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.transport.WireForm;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Executes every client mutation; {@link #write} shows its whole way through this node. Thread-safe; blocks. */
+public final class Mutations {
+    private final Replica replica;
+    private final TurnQueue queue;
+    private final LeaderProposals proposals;
+    private final ReadBarrier barrier;
+    private final Supplier<String> requestIds;
+    private final int requestBytesMax;
+    private final RegistryStateMachine stateMachine;
+    private final RpcHandlers rpcs;
+    private final Denials denials;
+    private final BiConsumer<List<Long>, Principal> keepAlive;
+    private final InstantSource clock;
+
+    /**
+     * @param requestIds generates ids for calls without one
+     * @param requestBytesMax a larger command is rejected with LIMIT_EXCEEDED
+     * @param stateMachine the replica's state machine, for dry runs
+     * @param rpcs has the preprocessors of requests, for example to generate secrets
+     * @param denials records callers that were denied when the mutation was applied
+     * @param keepAlive renews leases on behalf of a caller, asynchronously
+     */
+    public Mutations(
+            Replica replica,
+            TurnQueue queue,
+            LeaderProposals proposals,
+            ReadBarrier barrier,
+            Supplier<String> requestIds,
+            int requestBytesMax,
+            RegistryStateMachine stateMachine,
+            RpcHandlers rpcs,
+            Denials denials,
+            BiConsumer<List<Long>, Principal> keepAlive,
+            InstantSource clock) {
+        this.replica = replica;
+        this.queue = queue;
+        this.proposals = proposals;
+        this.barrier = barrier;
+        this.requestIds = requestIds;
+        this.requestBytesMax = requestBytesMax;
+        this.stateMachine = stateMachine;
+        this.rpcs = rpcs;
+        this.denials = denials;
+        this.keepAlive = keepAlive;
+        this.clock = clock;
+    }
+
+    /**
+     * Executes the mutation.
+     *
+     * @return the response, which may be partly unparsed; see {@link WireForm}
+     * @throws RegistryException if the mutation was rejected, or its outcome is unknown
+     */
+    Message write(Rpc rpc, Message request, Principal caller, Deadline deadline) {
+        // Admin mutations bypass the queue, so that operators can act on an overloaded quorum.
+        try (TurnQueue.Turn turn = rpc.scope() == Scope.SCOPE_ADMIN ? null : queue.join(caller.name())) {
+            // 1. Wait for the caller's turn. The retry of an applied mutation learns its outcome even under load.
+            boolean isApplied = turn != null && turn.isWaiting() && hasStoredOutcome(request, caller);
+            if (isApplied) {
+                release(turn);
+            } else if (turn != null) {
+                Waits.await(turn.whenStarted(deadline.remainingMs()), deadline);
+            }
+
+            // 2. Generate secrets, wrap the request in a command, and validate it.
+            PreprocessedRequest preprocessed =
+                    rpcs.preprocessorOf(request.getClass()).preprocess(request, caller);
+            Command command = buildCommand(preprocessed.request(), caller);
+            requireFeatureLevel(command, deadline);
+
+            // 3. Get the outcome: from the leader, which has the command replicated and applied, or from a snapshot.
+            if (isApplied || Commands.options(command).getDryRun()) {
+                barrier.confirm(deadline);
+            }
+            long lingerMs = turn == null || isApplied ? 0 : ConnectionBurst.lingerMs(command, deadline.remainingMs());
+            CommandOutcome outcome = attempt(command, isApplied, false, lingerMs, deadline);
+
+            // 4. Repeat a command that was too expensive for its log entry, without keeping ordinary ones waiting.
+            if (outcome.getPostponed()) {
+                release(turn);
+                outcome = proposals
+                        .costlyQueue()
+                        .repeat(
+                                command.getPrincipal(),
+                                outcome,
+                                deadline,
+                                () -> attempt(command, isApplied, true, 0, deadline));
+            }
+
+            // 5. Respond.
+            if (outcome.hasRejection()) {
+                throw rejection(outcome.getRejection(), rpc, caller);
+            }
+            Message response = MutationResponses.of(rpc, preprocessed, outcome);
+            renewReplayedLeases(request, response, caller);
+            return response;
+        }
+    }
+
+    private static void release(TurnQueue.@Nullable Turn turn) {
+        if (turn != null) {
+            turn.close();
+        }
+    }
+
+    private boolean hasStoredOutcome(Message request, Principal caller) {
+        try (StoreSnapshot snapshot = replica.snapshot()) {
+            return Dedupe.hasStoredOutcome(
+                    snapshot, caller.name(), Requests.options(request).getRequestId());
+        }
+    }
+
+    private Command buildCommand(Message request, Principal principal) {
+        Command wrappedCommand = Commands.wrap(request, principal.caller());
+        Command command = Commands.withPayloadHash(
+                Commands.requestId(wrappedCommand).isEmpty()
+                        ? Commands.withRequestId(wrappedCommand, requestIds.get())
+                        : wrappedCommand);
+        if (command.getSerializedSize() > requestBytesMax) {
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the request has " + command.getSerializedSize() + " bytes, but the limit is " + requestBytesMax,
+                    "Split the request, or raise limits.request-bytes-max (at most 2 MiB) on every node.");
+        }
+        RegistryStateMachine.validate(command).ifPresent(problem -> {
+            throw new RegistryException(problem);
+        });
+        ConfigSyntax.check(request);
+        BlankSelectors.check(request);
+        return command;
+    }
+
+    /**
+     * Rejects a command that needs a higher feature level (quorum-wide version) than the quorum has. This node must
+     * check it, because an older leader would ignore the new fields.
+     */
+    private void requireFeatureLevel(Command command, Deadline deadline) {
+        if (replica.checkFeatureLevel(command).isPresent()) {
+            // The quorum may have been upgraded without this node having applied that yet.
+            barrier.confirm(deadline);
+            replica.checkFeatureLevel(command).ifPresent(refusal -> {
+                throw new RegistryException(refusal);
+            });
+        }
+    }
+
+    /**
+     * Executes the command once.
+     *
+     * @param mayBeCostly true if the command has a turn among the costly ones, and so may use much memory and time
+     * @param lingerMs how long the command may wait to share a log entry with others
+     */
+    private CommandOutcome attempt(
+            Command command, boolean isApplied, boolean mayBeCostly, long lingerMs, Deadline deadline) {
+        if (Commands.options(command).getDryRun()) {
+            try (StoreSnapshot snapshot = replica.snapshot()) {
+                return stateMachine.dryRun(snapshot, command, clock.millis(), mayBeCostly);
+            }
+        }
+        if (isApplied) {
+            try (StoreSnapshot snapshot = replica.snapshot()) {
+                // The stored outcome may have expired meanwhile.
+                Optional<CommandOutcome> stored = stateMachine.earlierOutcome(snapshot, command, mayBeCostly);
+                if (stored.isPresent()) {
+                    return stored.get();
+                }
+            }
+        }
+        return proposals.submitOnce(command, deadline, lingerMs);
+    }
+
+    private RegistryException rejection(ErrorDetail error, Rpc rpc, Principal caller) {
+        ErrorCode code = ErrorCode.ofName(error.getCode());
+        if (code == ErrorCode.FORBIDDEN || code == ErrorCode.UNAUTHENTICATED) {
+            denials.record(error, caller.name(), caller.caller().credentialLabel(), rpc.name());
+        }
+        return new RegistryException(error);
+    }
+
+    /** A caller that retries is alive, but could not renew its new leases without their ids. */
+    private void renewReplayedLeases(Message request, Message response, Principal caller) {
+        if (GrantedLeases.mayGrant(request)
+                && MutationResponses.result(response).getReplayed()) {
+            List<Long> leases = GrantedLeases.extractIds(request, response);
+            if (!leases.isEmpty()) {
+                keepAlive.accept(leases, caller);
+            }
+        }
+    }
+}

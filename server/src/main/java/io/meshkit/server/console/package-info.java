@@ -1,8 +1,0 @@
-/**
- * The web console at {@code /console}. This package serves only its static files; the pages load their data from the
- * REST API with the viewer's credential.
- */
-@NullMarked
-package io.meshkit.server.console;
-
-import org.jspecify.annotations.NullMarked;

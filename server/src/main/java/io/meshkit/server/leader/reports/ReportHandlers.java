@@ -1,0 +1,218 @@
+package io.meshkit.server.leader.reports;
+
+import static io.meshkit.domain.config.ConfigKind.CONFIG;
+
+import io.meshkit.api.ConfigReportLimits;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.access.Grants;
+import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.internal.v1.ReadReportsRequest;
+import io.meshkit.internal.v1.ReadReportsResponse;
+import io.meshkit.internal.v1.ReportNodeServiceGrpc;
+import io.meshkit.internal.v1.StoreReportsRequest;
+import io.meshkit.options.Scope;
+import io.meshkit.options.VerbKind;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.api.Reads;
+import io.meshkit.server.quorum.proposals.LeaderRetry;
+import io.meshkit.server.runtime.calls.Deadline;
+import io.meshkit.server.runtime.calls.MemberCalls;
+import io.meshkit.server.runtime.calls.Principal;
+import io.meshkit.server.runtime.calls.RpcHandlers;
+import io.meshkit.server.security.access.AccessState;
+import io.meshkit.server.security.access.Denials;
+import io.meshkit.server.security.admission.Permit;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigInstance;
+import io.meshkit.v1.ConfigReport;
+import io.meshkit.v1.ConfigVersionId;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.GetConfigStatusRequest;
+import io.meshkit.v1.GetConfigStatusResponse;
+import io.meshkit.v1.ReadOptions;
+import io.meshkit.v1.ReportConfigRequest;
+import io.meshkit.v1.ReportConfigResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles {@code ReportConfig}, with which an application instance reports the version of a config document that it has
+ * applied or rejected, and {@code GetConfigStatus}, which shows those reports. Any node validates and authorizes the
+ * call, and then passes it to the Raft leader, which holds the reports in memory.
+ */
+public record ReportHandlers(
+        NodeId self,
+        LeaderReports leaderReports,
+        MemberCalls calls,
+        LeaderRetry retry,
+        Reads reads,
+        AccessState access,
+        Denials denials) {
+    /** The access rules of the RPCs that read a document. {@code false} means that they are not open to all callers. */
+    private static final RpcRule GET_CONFIG_RULE =
+            new RpcRule("GetConfig", Scope.SCOPE_READ, VerbKind.VERB_KIND_READ, false);
+
+    private static final RpcRule WATCH_CONFIG_RULE =
+            new RpcRule("WatchConfig", Scope.SCOPE_READ, VerbKind.VERB_KIND_WATCH, false);
+    private static final int LIMIT_DEFAULT = 100;
+    private static final int LIMIT_MAX = 1_000;
+
+    public void addTo(RpcHandlers rpcs) {
+        rpcs.on(ReportConfigRequest.class, this::report);
+        rpcs.on(GetConfigStatusRequest.class, this::status);
+    }
+
+    /**
+     * Stores the reports about documents that the caller may read, and those that withdraw an earlier report. Others
+     * are dropped without an error: instances repeat their reports periodically, and each denial would be audited.
+     */
+    private ReportConfigResponse report(ReportConfigRequest request, Principal principal, Deadline deadline) {
+        validate(request);
+        Grants grants = principal.grants();
+        StoreReportsRequest storeRequest = StoreReportsRequest.newBuilder()
+                .setPrincipal(principal.name())
+                .addAllReports(request.getReportsList().stream()
+                        .filter(report -> ReportStore.isRemoval(report)
+                                || isAllowed(grants, GET_CONFIG_RULE, report.getName())
+                                || isAllowed(grants, WATCH_CONFIG_RULE, report.getName()))
+                        .toList())
+                .build();
+        return retry.run(
+                deadline,
+                attempt -> attempt.leader().equals(self)
+                        ? leaderReports.store(storeRequest)
+                        : attempt.await(calls.call(
+                                attempt.leader(),
+                                ReportNodeServiceGrpc.getStoreReportsMethod(),
+                                storeRequest,
+                                deadline.remainingMs())));
+    }
+
+    private GetConfigStatusResponse status(GetConfigStatusRequest request, Principal principal, Deadline deadline) {
+        throwIfDenied(
+                principal,
+                principal.grants().checkAccess(GET_CONFIG_RULE, access.clock().millis()));
+        int limit = request.getLimit();
+        throwIfInvalid(new Check()
+                .id("name", request.getName())
+                .text("search", request.getSearch())
+                .that(
+                        limit >= 0 && limit <= LIMIT_MAX,
+                        "limit",
+                        "limit is out of range: " + limit,
+                        "Use 1 to " + LIMIT_MAX + ", and a search to find other instances."));
+        ConfigVersionId currentVersion = reads.readAtLevel(
+                ReadOptions.getDefaultInstance(),
+                deadline,
+                (view, info) -> currentVersion(view, principal, request.getName()));
+        // Admission control limits concurrent reads. Release this call's slot, because it only waits for the leader
+        // from here on.
+        Permit.releaseReadTurn();
+        ReadReportsRequest readRequest = ReadReportsRequest.newBuilder()
+                .setRequest(request.toBuilder().setLimit(limit == 0 ? LIMIT_DEFAULT : limit))
+                .setCurrent(currentVersion)
+                .build();
+        ReadReportsResponse reports = retry.run(
+                deadline,
+                attempt -> attempt.leader().equals(self)
+                        ? leaderReports.read(readRequest)
+                        : attempt.await(calls.call(
+                                attempt.leader(),
+                                ReportNodeServiceGrpc.getReadReportsMethod(),
+                                readRequest,
+                                deadline.remainingMs())));
+        Grants grants = access.grants(principal.caller());
+        return reports.getSummary().toBuilder()
+                .addAllInstances(reports.getRowsList().stream()
+                        .map(row -> redact(row, grants))
+                        .toList())
+                .build();
+    }
+
+    /**
+     * Returns the document's version.
+     *
+     * @throws RegistryException if it does not exist, or the caller may not read it
+     */
+    private ConfigVersionId currentVersion(StoreView view, Principal principal, String name) {
+        ConfigDocument document = CONFIG.get(view, CONFIG.ref(name));
+        ErrorDetail refusal = access.grants(view, principal.caller())
+                .checkAccess(
+                        GET_CONFIG_RULE,
+                        CONFIG.ref(name),
+                        document,
+                        access.clock().millis());
+        throwIfDenied(principal, refusal);
+        if (document == null) {
+            throw new RegistryException(Errors.notFound(CONFIG.name(), name));
+        }
+        return ConfigVersionId.newBuilder()
+                .setRevision(document.getMeta().getModRevision())
+                .setVersion(document.getMeta().getVersion())
+                .build();
+    }
+
+    private void throwIfDenied(Principal principal, @Nullable ErrorDetail refusal) {
+        if (refusal != null) {
+            throw denials.deny(refusal, principal.name(), principal.caller().credentialLabel(), "GetConfigStatus");
+        }
+    }
+
+    /**
+     * Removes an instance's reason for rejecting the document, unless the caller may read all other documents that the
+     * instance uses. The reason might quote their content.
+     */
+    private ConfigInstance redact(ReadReportsResponse.Row row, Grants grants) {
+        return row.getOtherDocumentsList().stream().allMatch(name -> isAllowed(grants, GET_CONFIG_RULE, name))
+                ? row.getInstance()
+                : row.getInstance().toBuilder()
+                        .clearReason()
+                        .setReasonHidden(true)
+                        .build();
+    }
+
+    /** Checks access to a document by its name alone, without reading it. */
+    private boolean isAllowed(Grants grants, RpcRule rule, String name) {
+        return grants.checkAccess(rule, CONFIG.ref(name), null, access.clock().millis()) == null;
+    }
+
+    private static void validate(ReportConfigRequest request) {
+        throwIfInvalid(
+                new Check().atMost(ConfigReportLimits.REPORTS_MAX, request.getReportsCount(), "reports", "reports"));
+        Check check = new Check();
+        for (int i = 0; i < request.getReportsCount(); i++) {
+            ConfigReport report = request.getReports(i);
+            String fieldPrefix = "reports[" + i + "].";
+            check.id(fieldPrefix + "name", report.getName())
+                    .that(
+                            !report.getInstance().isBlank(),
+                            fieldPrefix + "instance",
+                            "instance is empty",
+                            "Specify the name of the reporting instance.")
+                    .atMost(
+                            ConfigReportLimits.INSTANCE_CHARS_MAX,
+                            countCodePoints(report.getInstance()),
+                            fieldPrefix + "instance",
+                            "characters")
+                    .atMost(
+                            ConfigReportLimits.REASON_CHARS_MAX,
+                            countCodePoints(report.getReason()),
+                            fieldPrefix + "reason",
+                            "characters")
+                    .duration(fieldPrefix + "age", report.getAge());
+        }
+        throwIfInvalid(check);
+    }
+
+    private static int countCodePoints(String text) {
+        return text.codePointCount(0, text.length());
+    }
+
+    private static void throwIfInvalid(Check check) {
+        check.error().ifPresent(error -> {
+            throw new RegistryException(error);
+        });
+    }
+}

@@ -1,5 +1,0 @@
-/** The single-node, in-memory server that the testkit starts. */
-@NullMarked
-package io.meshkit.server.memory;
-
-import org.jspecify.annotations.NullMarked;

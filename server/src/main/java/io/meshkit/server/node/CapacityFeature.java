@@ -1,0 +1,63 @@
+package io.meshkit.server.node;
+
+import io.meshkit.server.leader.upkeep.JournalRetention;
+import io.meshkit.server.leader.upkeep.LeaderUpkeep;
+import io.meshkit.server.leader.upkeep.PeerRetention;
+import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.observe.capacity.CapacityMetrics;
+import io.meshkit.server.observe.capacity.CapacityRpcHandlers;
+import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.server.security.access.RestoreFile;
+import io.meshkit.v1.SeedAccessRequest;
+
+/**
+ * Wires the capacity parts of the client API when a node starts. It starts the leader's periodic maintenance, which
+ * compacts the journal (the history of changes) and deletes deregistered peers, and registers the RPC and metrics that
+ * report usage against limits.
+ */
+final class CapacityFeature {
+    private CapacityFeature() {}
+
+    static void register(FeatureContext featureContext) {
+        NodeContext node = featureContext.node;
+        LiveConfig liveConfig = node.liveConfig();
+        ServerConfig config = node.config();
+        // value and liveNumber return suppliers that follow configuration reloads. The maintenance also creates the
+        // initial access records, and polls for a file that restores lost admin access.
+        LeaderUpkeep upkeep = new LeaderUpkeep(
+                        featureContext.replica,
+                        node.clusterId(),
+                        liveConfig.value("journal", currentConfig -> JournalRetention.of(currentConfig.journal())),
+                        liveConfig.value(
+                                "peers that have left",
+                                currentConfig -> PeerRetention.fromConfig(currentConfig.leases())),
+                        node.liveNumber(
+                                "limit on peers",
+                                currentConfig -> currentConfig.limits().peersMax()),
+                        liveConfig.value(
+                                "limits on stored bytes",
+                                currentConfig -> currentConfig.limits().forPrincipals(currentConfig.journal())),
+                        node.principals().hasAdmin()
+                                ? node.principals().seed()
+                                : SeedAccessRequest.getDefaultInstance(),
+                        new RestoreFile(config.accessFile(), config.dataDirectory(), node.clock()::millis),
+                        node.liveNumber(
+                                "journal check",
+                                currentConfig -> currentConfig.journal().checkIntervalMs()),
+                        node.clock(),
+                        node.version())
+                .start();
+        node.shutdownStack().add("leader maintenance", upkeep);
+        CapacityMetrics.register(node.metrics(), featureContext.replica, liveConfig);
+        CapacityRpcHandlers capacity = new CapacityRpcHandlers(
+                featureContext.replica,
+                () -> liveConfig.get().journal(),
+                () -> PeerRetention.fromConfig(liveConfig.get().leases()),
+                config.dataDirectory(),
+                featureContext.admission,
+                featureContext.clientState.hub()::watchers,
+                () -> liveConfig.get().watch().watchersMax(),
+                node.clock());
+        capacity.addTo(featureContext.rpcs);
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The Raft leader's shard rebalancer. It examines each namespace when something has changed, and proposes the next
- * steps that {@code io.meshkit.domain.rebalance} computes.
- */
-@NullMarked
-package io.meshkit.server.rebalance;
-
-import org.jspecify.annotations.NullMarked;

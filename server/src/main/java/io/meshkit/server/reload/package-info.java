@@ -1,8 +1,0 @@
-/**
- * Reloads settings while the node runs. The configuration files are watched, and a change is validated as at start-up
- * and then applied to all components of the node or to none.
- */
-@NullMarked
-package io.meshkit.server.reload;
-
-import org.jspecify.annotations.NullMarked;

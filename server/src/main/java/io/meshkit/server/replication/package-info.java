@@ -1,8 +1,0 @@
-/**
- * This node's side of asynchronous replication between regions. It reads the other regions as an ordinary client; the
- * decisions are made in {@link io.meshkit.domain.replication} (ADR-0031).
- */
-@NullMarked
-package io.meshkit.server.replication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Call deadlines, and waiting for futures within them. No wait outlasts the call's deadline or its cancellation. */
-@NullMarked
-package io.meshkit.server.rpc.waiting;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Proactive corruption detection. A scrub verifies the checksums of this member's files, and the hash check compares
- * its records with those of the other members.
- */
-@NullMarked
-package io.meshkit.server.scrub;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,154 @@
+package io.meshkit.server.security.jwt;
+
+import com.nimbusds.jwt.JWTClaimsSet;
+import io.meshkit.domain.access.AccessChecks;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.options.Scope;
+import io.meshkit.server.runtime.config.JwtRules;
+import io.meshkit.server.security.access.AuthenticationProvider.RefusedException;
+import io.meshkit.v1.Credential;
+import java.util.Collection;
+import java.util.Date;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the claims of a JWT whose signature has been verified, and derives the caller from them: its principal, its
+ * groups and the widest access scope that it may use. Thread-safe.
+ */
+final class JwtClaims {
+    static final String METHOD = "jwt";
+    private static final Pattern ID = Pattern.compile("[A-Za-z0-9._:-]{1,128}");
+    private static final String SCOPE_PREFIX = "mesh.";
+
+    private final JwtRules rules;
+
+    JwtClaims(JwtRules rules) {
+        this.rules = rules;
+    }
+
+    /**
+     * The caller and validity period of a token.
+     *
+     * @param notBeforeMs Unix ms, or 0 if there is none
+     * @param expiresAtMs Unix ms, without the clock skew
+     */
+    record ValidatedClaims(Caller caller, long notBeforeMs, long expiresAtMs) {
+        void requireValidAt(long nowMs, long skewMs) throws RefusedException {
+            if (nowMs >= expiresAtMs + skewMs) {
+                throw new RefusedException("the JWT has expired", "Get a new token from the issuer.");
+            }
+            if (nowMs < notBeforeMs - skewMs) {
+                throw new RefusedException(
+                        "the JWT is not valid yet",
+                        "Wait until the time in its nbf claim, or check the clocks of the issuer and the registry.");
+            }
+        }
+    }
+
+    ValidatedClaims validate(JWTClaimsSet claims) throws RefusedException {
+        if (!rules.issuer().equals(claims.getIssuer())) {
+            throw new RefusedException(
+                    "the JWT is from another issuer",
+                    "Get a token whose iss claim matches the registry's authentication.jwt.issuer.");
+        }
+        if (!claims.getAudience().contains(rules.audience())) {
+            throw new RefusedException(
+                    "the JWT is for another audience",
+                    "Get a token whose aud claim contains the registry's authentication.jwt.audience, which defaults to"
+                            + " its cluster.id.");
+        }
+        Date expiry = claims.getExpirationTime();
+        if (expiry == null || expiry.getTime() <= 0) {
+            throw new RefusedException("the JWT has no expiration time", "Configure the issuer to set the exp claim.");
+        }
+        // The configured prefix keeps JWT principals and groups apart from those of other authentication methods.
+        String principal = rules.prefix() + stringOrEmpty(claims.getClaim(rules.principalClaim()));
+        if (claims.getClaim(rules.principalClaim()) == null) {
+            throw new RefusedException(
+                    "the JWT has no claim " + rules.principalClaim(),
+                    "Get a token with that claim, which the registry uses as the principal name, or change"
+                            + " authentication.jwt.principal-claim.");
+        }
+        if (principal.equals(rules.prefix()) || !AccessChecks.isPrincipal(principal)) {
+            throw new RefusedException(
+                    "the JWT's claim " + rules.principalClaim() + " is not a valid principal name",
+                    "The claim must have 1 to " + (256 - rules.prefix().length())
+                            + " characters (letters, digits and . _ @ : / + = -). To use another claim, change"
+                            + " authentication.jwt.principal-claim.");
+        }
+        Credential credential = Credential.newBuilder()
+                .setMethod(METHOD)
+                .setId(id(claims))
+                .addAllGroups(groups(claims))
+                .setExpiresAtMs(saturatedAdd(expiry.getTime(), rules.clockSkewMs()))
+                .setScopeMax(scopeMax(claims))
+                .build();
+        Date notBefore = claims.getNotBeforeTime();
+        return new ValidatedClaims(
+                new Caller(principal, credential), notBefore == null ? 0 : notBefore.getTime(), expiry.getTime());
+    }
+
+    private static long saturatedAdd(long ms, long addedMs) {
+        return ms > Long.MAX_VALUE - addedMs ? Long.MAX_VALUE : ms + addedMs;
+    }
+
+    private static String id(JWTClaimsSet claims) {
+        String id = claims.getJWTID();
+        return id != null && ID.matcher(id).matches() ? id : "";
+    }
+
+    /** Returns the token's groups, prefixed and sorted, omitting those that are not valid group names. */
+    private List<String> groups(JWTClaimsSet claims) throws RefusedException {
+        TreeSet<String> groups = new TreeSet<>();
+        stringsIn(claims.getClaim(rules.groupsClaim()))
+                .map(group -> rules.prefix() + group)
+                .filter(AccessChecks::isGroup)
+                .forEach(groups::add);
+        if (groups.size() > DomainLimits.GROUPS_MAX) {
+            throw new RefusedException(
+                    "the JWT lists " + groups.size() + " groups, but the limit is " + DomainLimits.GROUPS_MAX,
+                    "Configure the issuer to send only the groups that this registry uses.");
+        }
+        return List.copyOf(groups);
+    }
+
+    /** Returns the widest registry scope that the token claims, or UNSPECIFIED (no limit) if it claims none. */
+    private static Scope scopeMax(JWTClaimsSet claims) throws RefusedException {
+        List<String> registryScopes = Stream.of("scope", "scp")
+                .flatMap(name -> stringsIn(claims.getClaim(name)))
+                .flatMap(text -> Stream.of(text.split(" ", -1)))
+                .filter(text -> text.startsWith(SCOPE_PREFIX))
+                .toList();
+        Scope widest = Scope.SCOPE_UNSPECIFIED;
+        for (String name : registryScopes) {
+            Scope scope = RpcRule.scope(name);
+            // A wider scope has a higher enum number. An unknown name gives UNSPECIFIED, which is 0.
+            widest = scope.getNumber() > widest.getNumber() ? scope : widest;
+        }
+        if (!registryScopes.isEmpty() && widest == Scope.SCOPE_UNSPECIFIED) {
+            throw new RefusedException(
+                    "all mesh.* scopes in the JWT are unknown",
+                    "Use mesh.observe, mesh.read, mesh.operate or mesh.admin, or omit the mesh.* scopes.");
+        }
+        return widest;
+    }
+
+    private static String stringOrEmpty(@Nullable Object claim) {
+        return claim instanceof String text ? text : "";
+    }
+
+    /** Returns the strings in a claim that is either a string or a list. */
+    private static Stream<String> stringsIn(@Nullable Object claim) {
+        if (claim instanceof Collection<?> list) {
+            return list.stream().filter(String.class::isInstance).map(Objects::toString);
+        }
+        return Stream.of(stringOrEmpty(claim)).filter(text -> !text.isEmpty());
+    }
+}

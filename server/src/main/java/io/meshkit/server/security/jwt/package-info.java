@@ -1,0 +1,11 @@
+/**
+ * Authenticates callers by the JSON Web Tokens of one issuer. Their permissions come from role bindings.
+ *
+ * <p>It runs on every call and never blocks: the issuer's keys are fetched in the background. Invariants: a signature
+ * is checked only with the issuer's public keys, never with a key from the token; only the configured, asymmetric
+ * algorithms are accepted; a scope claim can only reduce permissions.
+ */
+@NullMarked
+package io.meshkit.server.security.jwt;
+
+import org.jspecify.annotations.NullMarked;

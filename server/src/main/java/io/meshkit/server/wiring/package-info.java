@@ -1,5 +1,0 @@
-/** Creates the components of a node and connects them. */
-@NullMarked
-package io.meshkit.server.wiring;
-
-import org.jspecify.annotations.NullMarked;
