@@ -41,7 +41,9 @@ import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.clock.CheckedClock;
 import io.meshkit.server.runtime.clock.NodeClock;
 import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.server.runtime.config.StorageSettings;
 import io.meshkit.server.runtime.lifecycle.FirstStart;
 import io.meshkit.server.runtime.lifecycle.RuntimeInfo;
 import io.meshkit.server.runtime.lifecycle.ShutdownStack;
@@ -140,7 +142,7 @@ final class RegistryNode implements AutoCloseable {
                 firstStart.isPossible(clock.instant()),
                 memberLinks.tls().raft());
         RepairAdvice advice =
-                new RepairAdvice(replicaConfig, () -> liveConfig.get().storage().freeBytesMin());
+                new RepairAdvice(replicaConfig, () -> liveConfig.get().get(StorageSettings.FREE_BYTES_MIN));
 
         startSequence.run("data directory", () -> {
             // At the first start after a disaster recovery, moves the former member's files aside.
@@ -211,10 +213,7 @@ final class RegistryNode implements AutoCloseable {
                                 replicaConfig,
                                 new ReplicaDependencies(
                                         node.tracing().wrap(RegistryState.replicated()),
-                                        ReportingStore.around(
-                                                ReplicaConfigs.storeOpener(
-                                                        node.config().storage()),
-                                                fatalHandler),
+                                        ReportingStore.around(ReplicaConfigs.storeOpener(node.config()), fatalHandler),
                                         memberLinks.peerRpc(),
                                         entries,
                                         fatalHandler,
@@ -248,9 +247,7 @@ final class RegistryNode implements AutoCloseable {
                                 replica::compactionBytes,
                                 replica,
                                 memberLinks.channels(),
-                                node.liveNumber(
-                                        "free disk check",
-                                        currentConfig -> currentConfig.storage().freeCheckIntervalMs()))
+                                node.liveNumber(StorageSettings.FREE_CHECK_INTERVAL_MS))
                         .start());
         return memberWatch;
     }
@@ -277,9 +274,7 @@ final class RegistryNode implements AutoCloseable {
                                 nodeServices.leadership(),
                                 nodeServices.status(),
                                 nodeServices.log(),
-                                node.liveNumber(
-                                        "checkpoint rate",
-                                        currentConfig -> currentConfig.limits().checkpointBytesPerSecond()),
+                                node.liveNumber(LimitsSettings.CHECKPOINT_BYTES_PER_SECOND),
                                 MemberRpcs.services(nodeServices, renewals, quarantine, hashes),
                                 node.tracing(),
                                 node.clock(),

@@ -12,6 +12,7 @@ import io.meshkit.server.runtime.clock.NodeClock;
 import io.meshkit.server.runtime.config.ConfigException;
 import io.meshkit.server.runtime.config.ConfigLoader;
 import io.meshkit.server.runtime.config.ConfigSources;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ResolvedSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.runtime.lifecycle.CompilerPriority;
@@ -124,7 +125,7 @@ public final class RegistryServer {
             NodeSupervisor node = NodeSupervisor.start(
                     liveConfig, reloader, version(), clock, startSequence, hook, FatalHandler.HALT);
             reloader.start();
-            closeOnSignal(node, reloader, hook, () -> liveConfig.get().limits().shutdownTimeoutMs());
+            closeOnSignal(node, reloader, hook, () -> liveConfig.get().get(LimitsSettings.SHUTDOWN_TIMEOUT_MS));
             return 0;
         } catch (StartupException e) {
             reportStartFailure("The node cannot start: " + e.getMessage(), e.getCause(), startSequence, err);

@@ -118,13 +118,13 @@ class LiveSettingsTest {
         return ValidatedConfig.from(new ConfigSources(file, null, Map.of(), List.of(sets)), Instant.now());
     }
 
-    static Stream<Setting> live() {
+    static Stream<Setting<?>> live() {
         return Settings.ALL.stream().filter(Setting::live);
     }
 
     @ParameterizedTest
     @MethodSource("live")
-    void setting_changesInARunningNode_andBack(Setting setting) throws Exception {
+    void setting_changesInARunningNode_andBack(Setting<?> setting) throws Exception {
         Map<String, Object> start = live.inUse();
         live.change(load(sets(setting, false)).config());
         Map<String, Object> before = live.inUse();
@@ -137,7 +137,7 @@ class LiveSettingsTest {
     }
 
     /** @param changed whether the setting has another value than before */
-    private static String[] sets(Setting setting, boolean changed) {
+    private static String[] sets(Setting<?> setting, boolean changed) {
         if (!setting.key().contains("[]")) {
             return changed
                     ? new String[] {setting.key() + "=" + TEXTS.getOrDefault(setting.key(), other(setting))}
@@ -160,7 +160,7 @@ class LiveSettingsTest {
                 .toArray(String[]::new);
     }
 
-    private static String other(Setting setting) {
+    private static String other(Setting<?> setting) {
         return switch (setting.type()) {
             case NUMBER -> {
                 long standard = Long.parseLong(String.valueOf(setting.defaultValue()));

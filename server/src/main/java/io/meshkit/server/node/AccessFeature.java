@@ -2,6 +2,7 @@ package io.meshkit.server.node;
 
 import io.meshkit.server.api.AccessPreprocessors;
 import io.meshkit.server.api.AccessRpcHandlers;
+import io.meshkit.server.runtime.config.DenialSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.DenialRecorder;
 import java.util.function.BooleanSupplier;
@@ -30,6 +31,6 @@ final class AccessFeature {
 
     private static DenialRecorder.Limits limits(ServerConfig config) {
         return new DenialRecorder.Limits(
-                config.denials().flushIntervalMs(), config.denials().rowsPerFlushMax());
+                config.get(DenialSettings.FLUSH_INTERVAL_MS), config.get(DenialSettings.ROWS_PER_FLUSH_MAX));
     }
 }

@@ -7,6 +7,7 @@ import io.meshkit.server.api.policy.PolicyEndpoints;
 import io.meshkit.server.discovery.xds.XdsService;
 import io.meshkit.server.observe.RequestObserver;
 import io.meshkit.server.quorum.members.LevelGate;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.security.access.AccessInterceptor;
 import io.meshkit.server.security.admission.AdmissionInterceptor;
 import io.meshkit.server.security.admission.ConnectionBurst;
@@ -37,9 +38,7 @@ final class AdmittedEndpoints {
         // and their principal is known by then.
         List<ServerInterceptor> chain = new ArrayList<>(List.of(policy, access));
         chain.addAll(node.tracing().clientPortInterceptors());
-        chain.add(new RequestObserver(
-                node.metrics(),
-                node.liveNumber("slow requests", config -> config.limits().slowRequestMs())));
+        chain.add(new RequestObserver(node.metrics(), node.liveNumber(LimitsSettings.SLOW_REQUEST_MS)));
         LevelGate levelGate = new LevelGate(
                 features.nodeServices.automaticUpgrade(), features.nodeServices.readiness()::requireAccepting);
         chain.addAll(List.of(levelGate, admission, connectionBurst, node.activeFault()));

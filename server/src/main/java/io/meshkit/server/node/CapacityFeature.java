@@ -6,6 +6,8 @@ import io.meshkit.server.leader.upkeep.PeerRetention;
 import io.meshkit.server.node.reload.LiveConfig;
 import io.meshkit.server.observe.capacity.CapacityMetrics;
 import io.meshkit.server.observe.capacity.CapacityRpcHandlers;
+import io.meshkit.server.runtime.config.JournalSettings;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.RestoreFile;
 import io.meshkit.v1.SeedAccessRequest;
@@ -27,23 +29,15 @@ final class CapacityFeature {
         LeaderUpkeep upkeep = new LeaderUpkeep(
                         featureContext.replica,
                         node.clusterId(),
-                        liveConfig.value("journal", currentConfig -> JournalRetention.of(currentConfig.journal())),
-                        liveConfig.value(
-                                "peers that have left",
-                                currentConfig -> PeerRetention.fromConfig(currentConfig.leases())),
-                        node.liveNumber(
-                                "limit on peers",
-                                currentConfig -> currentConfig.limits().peersMax()),
-                        liveConfig.value(
-                                "limits on stored bytes",
-                                currentConfig -> currentConfig.limits().forPrincipals(currentConfig.journal())),
+                        liveConfig.value("journal", JournalRetention::of),
+                        liveConfig.value("peers that have left", PeerRetention::fromConfig),
+                        node.liveNumber(LimitsSettings.PEERS_MAX),
+                        liveConfig.value("limits on stored bytes", LimitsSettings::forPrincipals),
                         node.principals().hasAdmin()
                                 ? node.principals().seed()
                                 : SeedAccessRequest.getDefaultInstance(),
                         new RestoreFile(config.accessFile(), config.dataDirectory(), node.clock()::millis),
-                        node.liveNumber(
-                                "journal check",
-                                currentConfig -> currentConfig.journal().checkIntervalMs()),
+                        node.liveNumber(JournalSettings.CHECK_INTERVAL_MS),
                         node.clock(),
                         node.version())
                 .start();
@@ -51,12 +45,12 @@ final class CapacityFeature {
         CapacityMetrics.register(node.metrics(), featureContext.replica, liveConfig);
         CapacityRpcHandlers capacity = new CapacityRpcHandlers(
                 featureContext.replica,
-                () -> liveConfig.get().journal(),
-                () -> PeerRetention.fromConfig(liveConfig.get().leases()),
+                () -> JournalRetention.of(liveConfig.get()),
+                () -> PeerRetention.fromConfig(liveConfig.get()),
                 config.dataDirectory(),
                 featureContext.admission,
                 featureContext.clientState.hub()::watchers,
-                () -> liveConfig.get().watch().watchersMax(),
+                () -> liveConfig.get().get(JournalSettings.WATCH_WATCHERS_MAX),
                 node.clock());
         capacity.addTo(featureContext.rpcs);
     }

@@ -5,6 +5,7 @@ import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.observe.experiments.ExpiredCertificate;
 import io.meshkit.server.runtime.calls.MemberCalls;
 import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.config.NodeSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.omnirelay.transport.tls.TlsFiles;
 import java.io.IOException;
@@ -75,8 +76,8 @@ public final class ClientApiWiring {
         for (FeatureContext.AfterOpening step : featureContext.afterOpening) {
             step.run(certificate);
         }
-        if (config.tlsReloadIntervalMs() > 0) {
-            node.certificates().start(Duration.ofMillis(config.tlsReloadIntervalMs()));
+        if (config.get(NodeSettings.TLS_RELOAD_INTERVAL_MS) > 0) {
+            node.certificates().start(Duration.ofMillis(config.get(NodeSettings.TLS_RELOAD_INTERVAL_MS)));
         }
         LOG.info("Node {} of {} serves clients on {}", config.node(), config.clusterName(), config.listen());
     }

@@ -4,6 +4,8 @@ import io.meshkit.server.node.reload.LiveConfig;
 import io.meshkit.server.observe.TransportMetrics;
 import io.meshkit.server.runtime.calls.ActiveFault;
 import io.meshkit.server.runtime.clock.NodeClock;
+import io.meshkit.server.runtime.config.AdmissionSettings;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.Authenticator;
 import io.meshkit.server.security.admission.ConnectionBurst;
@@ -58,15 +60,12 @@ final class ClientEndpoints implements AutoCloseable {
         LiveConfig liveConfig = node.liveConfig();
         ActiveFault activeFault = node.activeFault();
         // While many clients connect at once, their registrations wait briefly ("linger") to share Raft log entries.
-        ConnectionBurst connectionBurst = new ConnectionBurst(
-                node.liveNumber(
-                        "linger of registrations",
-                        currentConfig -> currentConfig.admission().registrationLingerMs()),
-                node.metrics());
+        ConnectionBurst connectionBurst =
+                new ConnectionBurst(node.liveNumber(AdmissionSettings.REGISTRATION_LINGER_MS), node.metrics());
         ServerConfig config = liveConfig.get();
         ConnectionLimits connectionLimits = ConnectionLimits.of(config);
         // Warns if the process's open-file limit allows fewer connections than are configured.
-        connectionLimits.warnIfBelow(config.limits().connectionsMax());
+        connectionLimits.warnIfBelow(config.get(LimitsSettings.CONNECTIONS_MAX));
         OmniRelayServer.Builder builder = OmniRelayServer.builder()
                 .host(config.listen().host())
                 .httpsPort(config.listen().httpsPort())
@@ -77,7 +76,7 @@ final class ClientEndpoints implements AutoCloseable {
                         config.clientTlsRules().http3(),
                         config.clientTlsRules().grpc())
                 .cors(Cors.of(config.corsOrigins()))
-                .limits(toTransportLimits(config.limits(), connectionLimits))
+                .limits(toTransportLimits(config, connectionLimits))
                 .http3(config.http3())
                 .events(new TransportMetrics(node.metrics(), connectionBurst))
                 .executor(featureContext.clientState.priorities());
@@ -87,15 +86,15 @@ final class ClientEndpoints implements AutoCloseable {
         liveConfig.subscribe("CORS origins", ServerConfig::corsOrigins, origins -> server.cors(Cors.of(origins)));
         liveConfig.subscribe(
                 "timeout of requests over REST",
-                currentConfig -> currentConfig.limits().requestTimeoutMs(),
+                currentConfig -> currentConfig.get(LimitsSettings.REQUEST_TIMEOUT_MS),
                 ms -> {
                     Duration timeout = Duration.ofMillis(ms);
                     server.requestTimeouts(timeout, timeout);
                 });
         return new ClientEndpoints(
                 server,
-                liveConfig.value(
-                        "shutdown", currentConfig -> currentConfig.limits().shutdownTimeoutMs())::get);
+                liveConfig.value("shutdown", currentConfig -> currentConfig.get(LimitsSettings.SHUTDOWN_TIMEOUT_MS))
+                        ::get);
     }
 
     /**
@@ -116,22 +115,24 @@ final class ClientEndpoints implements AutoCloseable {
                 .start();
     }
 
-    private static TransportLimits toTransportLimits(ServerConfig.Limits limits, ConnectionLimits connections) {
+    private static TransportLimits toTransportLimits(ServerConfig config, ConnectionLimits connections) {
         return TransportLimits.builder()
-                .requestBodyBytesMax(limits.requestBytesMax() + REQUEST_SIZE_MARGIN_BYTES)
-                .requestTimeoutDefault(Duration.ofMillis(limits.requestTimeoutMs()))
-                .requestTimeoutMax(Duration.ofMillis(limits.requestTimeoutMs()))
-                .connectionsMax(limits.connectionsMax())
+                .requestBodyBytesMax(config.get(LimitsSettings.REQUEST_BYTES_MAX) + REQUEST_SIZE_MARGIN_BYTES)
+                .requestTimeoutDefault(Duration.ofMillis(config.get(LimitsSettings.REQUEST_TIMEOUT_MS)))
+                .requestTimeoutMax(Duration.ofMillis(config.get(LimitsSettings.REQUEST_TIMEOUT_MS)))
+                .connectionsMax(config.get(LimitsSettings.CONNECTIONS_MAX))
                 .socketsMax(connections.clientSocketsMax())
                 .spareConnections(connections.spare())
                 .handshakesPerAddress(
-                        limits.handshakesPerAddress() == 0 ? HANDSHAKES_PER_ADDRESS : limits.handshakesPerAddress())
+                        config.get(LimitsSettings.HANDSHAKES_PER_ADDRESS) == 0
+                                ? HANDSHAKES_PER_ADDRESS
+                                : config.get(LimitsSettings.HANDSHAKES_PER_ADDRESS))
                 .handshakeTimeout(HANDSHAKE_TIMEOUT)
-                .streamsPerConnectionMax(limits.streamsPerConnectionMax())
-                .requestsInFlightMax(limits.requestsInFlightMax())
-                .sessionCallsMax(limits.sessionCallsMax())
-                .sessionFrameCallsMax(limits.sessionFrameCallsMax())
-                .idleTimeout(Duration.ofMillis(limits.idleTimeoutMs()))
+                .streamsPerConnectionMax(config.get(LimitsSettings.STREAMS_PER_CONNECTION_MAX))
+                .requestsInFlightMax(config.get(LimitsSettings.REQUESTS_IN_FLIGHT_MAX))
+                .sessionCallsMax(config.get(LimitsSettings.SESSION_CALLS_MAX))
+                .sessionFrameCallsMax(config.get(LimitsSettings.SESSION_FRAME_CALLS_MAX))
+                .idleTimeout(Duration.ofMillis(config.get(LimitsSettings.IDLE_TIMEOUT_MS)))
                 .build();
     }
 

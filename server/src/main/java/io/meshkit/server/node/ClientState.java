@@ -24,6 +24,8 @@ import io.meshkit.server.observe.experiments.ExperimentWatch;
 import io.meshkit.server.quorum.certificates.WorkloadAuthorities;
 import io.meshkit.server.runtime.clock.NodeClock;
 import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.config.DenialSettings;
+import io.meshkit.server.runtime.config.LeasesSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.AccessState;
 import io.meshkit.server.security.access.DenialBuffer;
@@ -95,19 +97,19 @@ public record ClientState(
         DenialBuffer denialBuffer = new DenialBuffer(
                 config.node(),
                 liveConfig.value(
-                        "rows of denied attempts",
-                        currentConfig -> currentConfig.denials().rowsHeldMax())::get,
+                                "rows of denied attempts",
+                                currentConfig -> currentConfig.get(DenialSettings.ROWS_HELD_MAX))::get,
                 clock::millis);
         CallPriorities priorities = node.shutdownStack()
                 .add("priorities of calls", CallPriorities.start(node.executor(), Contract.scopes(), node.metrics()));
         WatchHub hub = new WatchHub(
-                liveConfig.value("watches", currentConfig -> WatchLimits.of(currentConfig.watch())),
+                liveConfig.value("watches", WatchLimits::of),
                 new WatchMetrics(node.metrics()),
                 replica,
                 priorities.forLaterSteps());
         LeaseMetrics leaseMetrics = new LeaseMetrics(node.metrics());
         Lessor lessor = new Lessor(
-                liveConfig.value("leases", currentConfig -> leases(currentConfig.leases())),
+                liveConfig.value("leases", ClientState::leaseSettings),
                 new ReplicaLeaseLog(replica),
                 clock,
                 System::nanoTime,
@@ -143,13 +145,13 @@ public record ClientState(
                 experiments);
     }
 
-    private static LeaseSettings leases(ServerConfig.Leases leases) {
+    private static LeaseSettings leaseSettings(ServerConfig config) {
         return new LeaseSettings(
-                leases.suspectGraceMs(),
-                leases.checkpointIntervalMs(),
-                leases.guardPercent(),
-                leases.guardCountMin(),
-                leases.guardWindowMs(),
-                leases.guardHoldMaxMs());
+                config.get(LeasesSettings.SUSPECT_GRACE_MS),
+                config.get(LeasesSettings.CHECKPOINT_INTERVAL_MS),
+                config.get(LeasesSettings.EXPIRY_GUARD_PERCENT),
+                config.get(LeasesSettings.EXPIRY_GUARD_COUNT_MIN),
+                config.get(LeasesSettings.EXPIRY_GUARD_WINDOW_MS),
+                config.get(LeasesSettings.EXPIRY_GUARD_HOLD_MAX_MS));
     }
 }

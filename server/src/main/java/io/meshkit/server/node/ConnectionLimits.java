@@ -1,5 +1,6 @@
 package io.meshkit.server.node;
 
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.runtime.lifecycle.RuntimeInfo;
 import io.omnirelay.transport.internal.connections.ConnectionTable;
@@ -33,11 +34,11 @@ record ConnectionLimits(int clientSocketsMax, int spare, int dnsSocketsMax) {
 
     static ConnectionLimits of(ServerConfig config) {
         long limit = RuntimeInfo.openFilesMax().orElse(Long.MAX_VALUE);
-        long freeDescriptors =
-                limit - RESERVED_DESCRIPTORS - config.storage().options().openFilesMax();
+        long freeDescriptors = limit - RESERVED_DESCRIPTORS - config.storage().openFilesMax();
         int sockets = Math.clamp(freeDescriptors, SOCKETS_MIN, Integer.MAX_VALUE);
         int dnsSocketsMax = config.dns() == null ? 0 : Math.min(DNS_SOCKETS_MAX, sockets / 4);
-        int spare = Math.clamp(Math.min(sockets, config.limits().connectionsMax()) / 16, SPARE_MIN, SPARE_MAX);
+        int spare =
+                Math.clamp(Math.min(sockets, config.get(LimitsSettings.CONNECTIONS_MAX)) / 16, SPARE_MIN, SPARE_MAX);
         int closingSockets = ConnectionTable.closingMax(spare)
                 + (dnsSocketsMax == 0 ? 0 : ConnectionTable.closingMax(dnsSocketsMax));
         return new ConnectionLimits(sockets - dnsSocketsMax - spare - closingSockets, spare, dnsSocketsMax);

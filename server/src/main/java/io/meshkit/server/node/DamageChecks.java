@@ -14,6 +14,7 @@ import io.meshkit.server.quorum.damage.ScrubSchedule;
 import io.meshkit.server.quorum.damage.Scrubber;
 import io.meshkit.server.quorum.members.QuorumMembers;
 import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.server.runtime.config.StorageSettings;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -30,14 +31,12 @@ public final class DamageChecks {
             // Only a Ratis replica has files to scrub.
             return new ScrubRpcHandlers(null);
         }
-        LongSupplier intervalMs = node.liveNumber(
-                "scrub interval", currentConfig -> currentConfig.scrubbing().intervalMs());
+        LongSupplier intervalMs = node.liveNumber(StorageSettings.SCRUB_INTERVAL_MS);
         Scrubber scrubber = new Scrubber(
                 member.self(),
                 new MemberData(member, replicaConfigForPaths(node)),
                 () -> ScrubSchedule.of(intervalMs.getAsLong(), member.self(), member.membership()),
-                node.liveNumber(
-                        "scrub rate", currentConfig -> currentConfig.scrubbing().bytesPerSecond()),
+                node.liveNumber(StorageSettings.SCRUB_BYTES_PER_SECOND),
                 node.clock(),
                 fatalHandler,
                 node.metrics());
@@ -64,9 +63,7 @@ public final class DamageChecks {
                 members.channels(),
                 fatalHandler,
                 node.metrics());
-        LongSupplier intervalMs = node.liveNumber(
-                "hash check interval",
-                currentConfig -> currentConfig.scrubbing().hashCheckIntervalMs());
+        LongSupplier intervalMs = node.liveNumber(StorageSettings.HASH_CHECK_INTERVAL_MS);
         node.shutdownStack().add("hash check", check.start(intervalMs));
         return hashes;
     }

@@ -7,6 +7,7 @@ import io.meshkit.server.discovery.PrometheusTargets;
 import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.discovery.dns.DnsServer;
 import io.meshkit.server.discovery.xds.XdsService;
+import io.meshkit.server.runtime.config.DiscoverySettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import java.io.IOException;
 
@@ -25,7 +26,8 @@ final class DiscoveryFeature {
         // Tracks when the catalog was last confirmed to be current, so that a partitioned node does not serve it as
         // such.
         CatalogFreshness freshness = new CatalogFreshness(discovery, api.nodeServices.barrier());
-        XdsService xds = new XdsService(catalog, freshness, node.config().xds(), node.metrics());
+        XdsService xds = new XdsService(
+                catalog, freshness, node.config().get(DiscoverySettings.XDS_STALE_MS_MAX), node.metrics());
         ServerConfig.Dns dns = node.config().dns();
         node.shutdownStack().add("services", discovery.start(xds::onServicesChanged));
         node.shutdownStack()

@@ -10,6 +10,7 @@ import io.meshkit.server.quorum.internode.MemberTls;
 import io.meshkit.server.quorum.internode.RaftReconnect;
 import io.meshkit.server.quorum.members.MemberDirectory;
 import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.server.runtime.config.StorageSettings;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -45,11 +46,7 @@ public record MemberLinks(
                 tls,
                 directory,
                 channels,
-                new GrpcPeerRpc(
-                        channels,
-                        node.liveNumber(
-                                "free disk space after a checkpoint",
-                                currentConfig -> currentConfig.storage().freeBytesMin())));
+                new GrpcPeerRpc(channels, node.liveNumber(StorageSettings.FREE_BYTES_MIN)));
     }
 
     /** Makes the replica's state the source of the members' addresses and of certificate revocations. */

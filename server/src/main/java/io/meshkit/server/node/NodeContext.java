@@ -8,7 +8,10 @@ import io.meshkit.server.quorum.disk.DiskGate;
 import io.meshkit.server.runtime.calls.ActiveFault;
 import io.meshkit.server.runtime.clock.CheckedClock;
 import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.config.ProbeSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.server.runtime.config.Setting;
+import io.meshkit.server.runtime.config.StorageSettings;
 import io.meshkit.server.runtime.lifecycle.ShutdownStack;
 import io.meshkit.server.runtime.telemetry.Tracing;
 import io.meshkit.server.security.access.AccessFile;
@@ -16,7 +19,6 @@ import io.omnirelay.transport.tls.TlsWatcher;
 import io.omnirelay.transport.tls.WatchedTls;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +83,9 @@ public record NodeContext(
                 new MetricRegistry(),
                 shutdownStack.add("tracing", Tracing.open(config, version)),
                 shutdownStack.add("probe scheduler", ProbeScheduler.start(config.node(), clock)),
-                new ActiveFault(liveConfig.value("experiments", ServerConfig::chaosEnabled)::get, System::nanoTime),
+                new ActiveFault(
+                        liveConfig.value("experiments", current -> current.get(ProbeSettings.CHAOS_ENABLED))::get,
+                        System::nanoTime),
                 executor,
                 shutdownStack);
     }
@@ -112,18 +116,16 @@ public record NodeContext(
         return config.clusterId().toString();
     }
 
-    /** Returns a supplier of a reloadable numeric setting. */
-    public LongSupplier liveNumber(String name, Function<ServerConfig, Long> getter) {
-        return liveConfig.value(name, getter)::get;
+    /** Returns a supplier of the current value of a reloadable setting. */
+    public LongSupplier liveNumber(Setting<? extends Number> setting) {
+        return liveConfig.value(setting.key(), current -> current.get(setting).longValue())::get;
     }
 
     /** Creates the gate that rejects mutations on a nearly full disk, initialized with the current free space. */
     public DiskGate diskGate() {
         DiskGate gate = new DiskGate(
                 config.node(),
-                liveNumber(
-                        "free disk space",
-                        currentConfig -> currentConfig.storage().freeBytesMin()),
+                liveNumber(StorageSettings.FREE_BYTES_MIN),
                 metrics.counter("meshkit_disk_refused_total"));
         gate.updateLocal(freeBytes(), UNKNOWN_COMPACTION_BYTES);
         return gate;

@@ -29,6 +29,8 @@ import io.meshkit.server.quorum.status.Readiness;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.MemberCalls;
 import io.meshkit.server.runtime.calls.Principal;
+import io.meshkit.server.runtime.config.BootstrapSettings;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.security.access.AdminAccessExpiry;
 import io.meshkit.server.security.access.ExpiringCredentials;
 import io.meshkit.storage.StoreSnapshot;
@@ -78,11 +80,8 @@ public record NodeServices(
             DiskGate disk,
             Supplier<Optional<String>> memberProblem) {
         // liveNumber returns a supplier of a setting's current value, which a reload may change.
-        LeaderRetry retry = new LeaderRetry(
-                replica,
-                new LeaderEvents(replica),
-                node.liveNumber(
-                        "leader wait", currentConfig -> currentConfig.limits().leaderWaitMs()));
+        LeaderRetry retry =
+                new LeaderRetry(replica, new LeaderEvents(replica), node.liveNumber(LimitsSettings.LEADER_WAIT_MS));
         ReadBarrier barrier = new ReadBarrier(replica, calls, retry);
         // The node is ready only once the initial access records are written, unless its access file names no
         // administrator.
@@ -108,11 +107,7 @@ public record NodeServices(
         // requireCurrent blocks writes until this region has confirmed that no other region has become the primary.
         LeaderLog log = new LeaderLog(replica, disk, clientState.regions()::requireCurrent);
         BootstrapWiring bootstrapping = new BootstrapWiring(
-                node.config(),
-                random,
-                directory::members,
-                node.liveNumber(
-                        "joins", currentConfig -> currentConfig.bootstrap().joinsPerSecond()));
+                node.config(), random, directory::members, node.liveNumber(BootstrapSettings.JOINS_PER_SECOND));
         Authorities authorities = bootstrapping.authorities(replica, node.certificates(), calls);
         authorities.register(node.metrics());
         DiskProblems diskProblems = new DiskProblems(node.metrics(), System::nanoTime);

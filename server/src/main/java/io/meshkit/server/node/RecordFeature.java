@@ -10,6 +10,7 @@ import io.meshkit.server.api.policy.TransportReports;
 import io.meshkit.server.api.watch.WatchHub;
 import io.meshkit.server.api.watch.WatchLimits;
 import io.meshkit.server.api.watch.WatchRpcHandlers;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.admission.TurnQueue;
 import java.util.function.IntSupplier;
@@ -29,10 +30,8 @@ final class RecordFeature {
         hub.start();
         // Register the hub for shutdown after the ports have opened, so that watches end before the ports close.
         context.afterOpening.addFirst(certificate -> node.shutdownStack().add("watches", hub));
-        LongSupplier timeoutMs = node.liveNumber(
-                "timeout of requests", currentConfig -> currentConfig.limits().requestTimeoutMs());
-        Supplier<WatchLimits> limits =
-                node.liveConfig().value("new watches", currentConfig -> WatchLimits.of(currentConfig.watch()));
+        LongSupplier timeoutMs = node.liveNumber(LimitsSettings.REQUEST_TIMEOUT_MS);
+        Supplier<WatchLimits> limits = node.liveConfig().value("new watches", WatchLimits::of);
         WatchRpcHandlers watches = new WatchRpcHandlers(
                 hub, limits, context.replica, context.reads, context.readAuthorizer, node.clusterId(), timeoutMs);
         statusHandlers(context).addTo(context.rpcs);
@@ -56,7 +55,7 @@ final class RecordFeature {
                 context.nodeServices.proposals(),
                 context.nodeServices.barrier(),
                 RequestIds::next,
-                config.limits().requestBytesMax(),
+                config.get(LimitsSettings.REQUEST_BYTES_MAX),
                 RegistryState.machine(),
                 context.rpcs,
                 context.clientState.denials(),

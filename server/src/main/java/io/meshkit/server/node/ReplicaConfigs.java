@@ -7,6 +7,7 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StoreOpener;
 import io.meshkit.server.quorum.members.QuorumMembers;
 import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.server.runtime.config.StorageSettings;
 import io.meshkit.storage.RowCachingStore;
 import io.meshkit.storage.rocksdb.RocksDbStore;
 import java.util.Optional;
@@ -36,10 +37,10 @@ public final class ReplicaConfigs {
                 Optional.of(config.listen().host()));
     }
 
-    public static StoreOpener storeOpener(ServerConfig.Storage storage) {
+    public static StoreOpener storeOpener(ServerConfig config) {
         return (directory, tables) -> new RowCachingStore(
-                RocksDbStore.open(directory, tables, storage.options()),
+                RocksDbStore.open(directory, tables, config.storage()),
                 RegistryStateMachine.REREAD_TABLES,
-                storage.recentRowsBytesMax());
+                config.get(StorageSettings.RECENT_ROWS_BYTES_MAX));
     }
 }

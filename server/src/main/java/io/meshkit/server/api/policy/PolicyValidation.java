@@ -3,6 +3,7 @@ package io.meshkit.server.api.policy;
 import io.meshkit.server.runtime.config.ConfigException;
 import io.meshkit.server.runtime.config.ConfigLoader;
 import io.meshkit.server.runtime.config.ConfigSources;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.PolicySettings;
 import io.meshkit.server.runtime.config.ResolvedSettings;
 import io.omnirelay.transport.policy.Evaluation;
@@ -31,7 +32,7 @@ public final class PolicyValidation {
             // Required settings may be missing, because only the policy is checked.
             ResolvedSettings values = ConfigLoader.loadPartly(sources);
             evaluation = HostPolicy.evaluate(
-                            PolicySettings.readPolicy(values).document(), PolicySettings.servesHttp3(values), now)
+                            PolicySettings.readPolicy(values).document(), values.get(LimitsSettings.HTTP3_ENABLED), now)
                     .evaluation();
         } catch (ConfigException e) {
             // Report each configuration problem as an error finding, with no endpoint results and no policy exceptions.

@@ -1,5 +1,6 @@
 package io.meshkit.server.api.watch;
 
+import io.meshkit.server.runtime.config.JournalSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import java.time.Duration;
 
@@ -14,14 +15,16 @@ import java.time.Duration;
  */
 public record WatchLimits(int bufferRevisionsMax, long bufferBytesMax, int catchUpsMax, Duration bookmarkInterval) {
 
-    public static WatchLimits of(ServerConfig.Watch config) {
+    public static WatchLimits of(ServerConfig config) {
         return new WatchLimits(
-                config.bufferRevisionsMax(),
+                config.get(JournalSettings.WATCH_BUFFER_REVISIONS_MAX),
                 // The buffer may use at most an eighth of the heap, where each journal byte takes up to HEAP_PER_BYTE
                 // bytes.
-                Math.min(config.bufferBytesMax(), Runtime.getRuntime().maxMemory() / 8 / Feed.HEAP_PER_BYTE),
-                config.catchUpsMax(),
-                Duration.ofMillis(config.bookmarkIntervalMs()));
+                Math.min(
+                        config.get(JournalSettings.WATCH_BUFFER_BYTES_MAX),
+                        Runtime.getRuntime().maxMemory() / 8 / Feed.HEAP_PER_BYTE),
+                config.get(JournalSettings.WATCH_CATCH_UPS_MAX),
+                Duration.ofMillis(config.get(JournalSettings.WATCH_BOOKMARK_INTERVAL_MS)));
     }
 
     public WatchLimits {

@@ -15,7 +15,6 @@ import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.CatalogFreshness;
 import io.meshkit.server.discovery.ServiceClient;
 import io.meshkit.server.runtime.calls.Deadline;
-import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.admission.Permit;
 import io.meshkit.v1.DiscoveryServiceGrpc;
 import java.io.ByteArrayInputStream;
@@ -67,7 +66,7 @@ public final class XdsService implements AutoCloseable {
     /** Confirms with the quorum that this node's catalog is current. */
     private final CatalogFreshness freshness;
 
-    private final ServerConfig.Xds limits;
+    private final long staleMsMax;
     private final XdsMetrics metrics;
     private final ClientVariants variants = new ClientVariants();
     private final Set<XdsStream> streams = ConcurrentHashMap.newKeySet();
@@ -77,10 +76,10 @@ public final class XdsService implements AutoCloseable {
 
     private volatile boolean closed;
 
-    public XdsService(Catalog catalog, CatalogFreshness freshness, ServerConfig.Xds limits, MetricRegistry registry) {
+    public XdsService(Catalog catalog, CatalogFreshness freshness, long staleMsMax, MetricRegistry registry) {
         this.catalog = catalog;
         this.freshness = freshness;
-        this.limits = limits;
+        this.staleMsMax = staleMsMax;
         this.metrics = new XdsMetrics(registry, streams::size);
     }
 
@@ -169,7 +168,7 @@ public final class XdsService implements AutoCloseable {
      * stale. Their clients then try another node.
      */
     public void recheckStreams() {
-        if (freshness.wasConfirmedWithin(limits.staleMsMax())) {
+        if (freshness.wasConfirmedWithin(staleMsMax)) {
             // serve() rechecks the stream's authorization.
             streams.forEach(XdsStream::serve);
         } else {

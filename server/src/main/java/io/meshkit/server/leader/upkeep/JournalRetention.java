@@ -6,6 +6,7 @@ import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.server.runtime.config.JournalSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RegionRole;
@@ -24,8 +25,11 @@ public record JournalRetention(long revisionsMax, long bytesMax, long ageMaxMs) 
     /** The maximum number of revisions that one compaction by size or age removes. */
     private static final long BATCH_REVISIONS_MAX = 500;
 
-    public static JournalRetention of(ServerConfig.Journal config) {
-        return new JournalRetention(config.revisionsMax(), config.bytesMax(), config.ageMaxMs());
+    public static JournalRetention of(ServerConfig config) {
+        return new JournalRetention(
+                config.get(JournalSettings.REVISIONS_MAX),
+                config.get(JournalSettings.BYTES_MAX),
+                config.get(JournalSettings.AGE_MAX_MS));
     }
 
     /**

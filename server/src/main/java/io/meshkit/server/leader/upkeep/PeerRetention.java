@@ -1,6 +1,7 @@
 package io.meshkit.server.leader.upkeep;
 
 import io.meshkit.domain.upkeep.LeftPeers;
+import io.meshkit.server.runtime.config.LeasesSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RemoveLeftPeersRequest;
@@ -14,8 +15,9 @@ import java.util.Optional;
  * @param retentionMs how long such a record is retained after its last change
  */
 public record PeerRetention(String removalMode, long retentionMs) {
-    public static PeerRetention fromConfig(ServerConfig.Leases config) {
-        return new PeerRetention(config.removeLeftPeers(), config.removeLeftPeersAfterMs());
+    public static PeerRetention fromConfig(ServerConfig config) {
+        return new PeerRetention(
+                config.get(LeasesSettings.REMOVE_LEFT_PEERS), config.get(LeasesSettings.REMOVE_LEFT_PEERS_AFTER_MS));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.meshkit.server.runtime.clock.Pause;
 import io.meshkit.server.runtime.config.ConfigException;
 import io.meshkit.server.runtime.config.ConfigLoader;
 import io.meshkit.server.runtime.config.ConfigSources;
+import io.meshkit.server.runtime.config.NodeSettings;
 import io.meshkit.server.runtime.config.ResolvedSettings;
 import io.meshkit.server.runtime.config.ResolvedSettings.Difference;
 import io.meshkit.server.runtime.config.ServerConfig;
@@ -89,7 +90,7 @@ public final class Reloader implements AutoCloseable {
     private void step() throws InterruptedException {
         try {
             // Sleep for the configured polling interval.
-            Pause.sleep(() -> liveConfig.get().reloadIntervalMs());
+            Pause.sleep(() -> liveConfig.get().get(NodeSettings.NODE_RELOAD_INTERVAL_MS));
             poll();
         } catch (RuntimeException e) {
             LOG.error(
@@ -238,9 +239,9 @@ public final class Reloader implements AutoCloseable {
         // The interval is read before each poll, so a change of it needs no action.
         liveConfig.register(
                 "configuration file monitor",
-                ServerConfig::reloadIntervalMs,
+                config -> config.get(NodeSettings.NODE_RELOAD_INTERVAL_MS),
                 next -> {},
-                () -> liveConfig.get().reloadIntervalMs());
+                () -> liveConfig.get().get(NodeSettings.NODE_RELOAD_INTERVAL_MS));
         counter(metrics, "ok", () -> appliedCount);
         counter(metrics, "failed", () -> refusedCount);
         gauge(metrics, "omnirelay_config_waiting_settings", () -> (long) pendingRestart.size());

@@ -5,7 +5,10 @@ import com.codahale.metrics.MetricRegistry;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.leader.upkeep.JournalRetention;
 import io.meshkit.server.quorum.disk.DirectorySize;
+import io.meshkit.server.runtime.config.AdmissionSettings;
+import io.meshkit.server.runtime.config.JournalSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
@@ -35,12 +38,11 @@ public final class CapacityMetrics {
     public static void register(MetricRegistry registry, Replica replica, Supplier<ServerConfig> config) {
         CapacityMetrics metrics = new CapacityMetrics(registry, replica);
         CapacityRpcHandlers.limits(DomainLimits.DEFAULTS).keySet().forEach(metrics::registerRecordGauges);
-        metrics.registerJournalGauges(() -> config.get().journal());
+        metrics.registerJournalGauges(() -> JournalRetention.of(config.get()));
         metrics.registerGauge(
                 "meshkit_data_bytes", () -> DirectorySize.bytes(config.get().dataDirectory()));
-        metrics.registerGauge(
-                "meshkit_admission_calls_max", () -> config.get().admission().callsMax());
-        metrics.registerGauge("meshkit_watchers_max", () -> config.get().watch().watchersMax());
+        metrics.registerGauge("meshkit_admission_calls_max", () -> config.get().get(AdmissionSettings.CALLS_MAX));
+        metrics.registerGauge("meshkit_watchers_max", () -> config.get().get(JournalSettings.WATCH_WATCHERS_MAX));
         metrics.registerGauge(
                 "meshkit_raft_election_timeout_seconds",
                 () -> config.get().raft().timeouts().electionMin().toMillis() / 1e3);
@@ -60,7 +62,7 @@ public final class CapacityMetrics {
                         CapacityRpcHandlers.limits(StateMeta.limits(view)).get(kind)));
     }
 
-    private void registerJournalGauges(Supplier<ServerConfig.Journal> journal) {
+    private void registerJournalGauges(Supplier<JournalRetention> journal) {
         registerStoreGauge(
                 "meshkit_journal_revisions",
                 view -> StateMeta.keptRevisions(view).count());

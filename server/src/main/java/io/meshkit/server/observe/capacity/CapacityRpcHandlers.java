@@ -6,10 +6,10 @@ import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.usage.UsageReport;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.leader.upkeep.JournalRetention;
 import io.meshkit.server.leader.upkeep.PeerRetention;
 import io.meshkit.server.quorum.disk.DirectorySize;
 import io.meshkit.server.runtime.calls.RpcHandlers;
-import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.admission.Admission;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.GetCapacityRequest;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  */
 public final class CapacityRpcHandlers {
     private final Replica replica;
-    private final Supplier<ServerConfig.Journal> journal;
+    private final Supplier<JournalRetention> journal;
     /** Decides whether the records of peers that left long ago are removed. An older quorum must opt in to that. */
     private final Supplier<PeerRetention> peerRetention;
 
@@ -42,7 +42,7 @@ public final class CapacityRpcHandlers {
 
     public CapacityRpcHandlers(
             Replica replica,
-            Supplier<ServerConfig.Journal> journal,
+            Supplier<JournalRetention> journal,
             Supplier<PeerRetention> peerRetention,
             Path dataDirectory,
             Admission admission,
@@ -71,7 +71,7 @@ public final class CapacityRpcHandlers {
                 .setAdmission(admission.capacity())
                 .setWatches(openWatchCount.getAsInt())
                 .setWatchesMax(watchesMax.getAsInt());
-        ServerConfig.Journal journalLimits = journal.get();
+        JournalRetention journalLimits = journal.get();
         try (StoreSnapshot view = replica.snapshot()) {
             long newestRevision = StateMeta.revision(view);
             capacity.setRevision(newestRevision)

@@ -15,6 +15,8 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.MemberCalls;
 import io.meshkit.server.runtime.calls.Waits;
+import io.meshkit.server.runtime.config.BootstrapSettings;
+import io.meshkit.server.runtime.config.NodeSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.JoinResponse;
@@ -120,7 +122,7 @@ final class MemberCertificateRenewer {
      * @return ms until the next call
      */
     long checkRenewal() {
-        long intervalMs = Math.max(CHECK_INTERVAL_MS_MIN, config.tlsReloadIntervalMs());
+        long intervalMs = Math.max(CHECK_INTERVAL_MS_MIN, config.get(NodeSettings.TLS_RELOAD_INTERVAL_MS));
         try {
             renewIfDue();
             lastWarning = "";
@@ -202,8 +204,9 @@ final class MemberCertificateRenewer {
 
     private long dueMs(WorkloadCertificate certificateRecord) {
         long issuedAtMs = Times.unixMs(certificateRecord.getIssuedAt());
-        double lifetimeFraction =
-                config.bootstrap().memberRenewPercent() / 100.0 * (1 + JITTER_FRACTION * random.getAsDouble());
+        double lifetimeFraction = config.get(BootstrapSettings.MEMBER_RENEW_PERCENT)
+                / 100.0
+                * (1 + JITTER_FRACTION * random.getAsDouble());
         return issuedAtMs + (long) ((Times.unixMs(certificateRecord.getExpiresAt()) - issuedAtMs) * lifetimeFraction);
     }
 

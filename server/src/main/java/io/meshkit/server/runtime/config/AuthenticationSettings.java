@@ -1,12 +1,9 @@
 package io.meshkit.server.runtime.config;
 
-import static io.meshkit.server.runtime.config.Setting.number;
-import static io.meshkit.server.runtime.config.Setting.path;
-import static io.meshkit.server.runtime.config.Setting.text;
-
 import com.nimbusds.jose.JWSAlgorithm;
 import io.meshkit.domain.access.AccessChecks;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,83 +15,69 @@ import org.jspecify.annotations.Nullable;
  * Declares the {@code authentication.jwt.*} settings, with which a node accepts JWTs from an external identity
  * provider, and validates their values.
  */
-final class AuthenticationSettings {
-    private static final String JWT = "authentication.jwt.";
+public final class AuthenticationSettings {
+
+    static final Section ALL = new Section();
+
+    public static final Setting<String> ISSUER = ALL.text("authentication.jwt.issuer", "")
+            .means("Issuer (iss claim) whose JWTs are accepted. Empty: JWT authentication is off. Use the same value"
+                    + " on every node.")
+            .hazard("anyone with the issuer's keys can act as any principal whose name begins with"
+                    + " authentication.jwt.prefix");
+    public static final Setting<String> AUDIENCE = ALL.text("authentication.jwt.audience", "")
+            .means("Audience that the aud claim must contain. Empty: cluster.id.")
+            .hazard("with a shared audience, tokens meant for other services are accepted here too")
+            .reloadable();
+    public static final Setting<Path> JWKS_FILE = ALL.path("authentication.jwt.jwks-file", "")
+            .means("JWK Set file with the issuer's public keys; set either this or jwks-url.");
+    public static final Setting<String> JWKS_URL = ALL.text("authentication.jwt.jwks-url", "")
+            .means("https URL of the issuer's JWK Set; set either this or jwks-file.");
+    public static final Setting<Path> JWKS_CA = ALL.path("authentication.jwt.jwks-ca", "")
+            .means("PEM file of the CAs that verify the server of jwks-url. Empty: the system's CAs.");
+    public static final Setting<Long> JWKS_REFRESH_INTERVAL_MS = ALL.number(
+                    "authentication.jwt.jwks-refresh-interval-ms", "ms", 300_000, 1_000, 86_400_000)
+            .means("How often the keys are refreshed. A token signed by an unknown key triggers a refresh, at most"
+                    + " every 10 s.")
+            .hazard("a key that the issuer has withdrawn is accepted for up to this long")
+            .reloadable();
+    public static final Setting<Long> JWKS_STALE_MAX_MS = ALL.number(
+                    "authentication.jwt.jwks-stale-max-ms", "ms", 86_400_000, 0, 31_622_400_000L)
+            .means("How long cached keys stay valid while refreshing fails.")
+            .zeroMeans("until the node stops")
+            .hazard("too low: all JWTs are refused while the issuer is unreachable")
+            .reloadable();
+    public static final Setting<String> ALGORITHMS = ALL.text("authentication.jwt.algorithms", "RS256,PS256,ES256")
+            .means("Accepted signature algorithms, comma-separated: " + String.join(", ", JwtRules.ALGORITHMS) + ".")
+            .reloadable();
+    public static final Setting<Long> CLOCK_SKEW_MS = ALL.number(
+                    "authentication.jwt.clock-skew-ms", "ms", 30_000, 0, 300_000)
+            .means("Allowed difference between the issuer's clock and the node's.")
+            .zeroMeans("none")
+            .reloadable();
+    public static final Setting<Integer> TOKEN_BYTES_MAX = ALL.integer(
+                    "authentication.jwt.token-bytes-max", "bytes", 8_192, 512, 65_536)
+            .means("Maximum size of a JWT.")
+            .reloadable();
+    public static final Setting<String> PRINCIPAL_CLAIM = ALL.text("authentication.jwt.principal-claim", "sub")
+            .means("The claim that names the principal.")
+            .reloadable();
+    public static final Setting<String> GROUPS_CLAIM = ALL.text("authentication.jwt.groups-claim", "groups")
+            .means("The claim that names the groups: a string or a list of strings.")
+            .reloadable();
+    public static final Setting<String> PREFIX = ALL.text("authentication.jwt.prefix", "jwt:")
+            .means("Prefix added to the principal and to each group, in bindings and in the audit history.")
+            .hazard("if other principals' names begin with it, the issuer can impersonate them")
+            .reloadable();
 
     private AuthenticationSettings() {}
 
-    static final List<Setting> ALL = List.of(
-            text(
-                            JWT + "issuer",
-                            "",
-                            "Issuer (iss claim) whose JWTs are accepted. Empty: JWT authentication is off. Use the same"
-                                    + " value on every node.")
-                    .hazard("anyone with the issuer's keys can act as any principal whose name begins with"
-                            + " authentication.jwt.prefix"),
-            text(JWT + "audience", "", "Audience that the aud claim must contain. Empty: cluster.id.")
-                    .hazard("with a shared audience, tokens meant for other services are accepted here too")
-                    .reloadable(),
-            path(JWT + "jwks-file", "", "JWK Set file with the issuer's public keys; set either this or jwks-url."),
-            text(JWT + "jwks-url", "", "https URL of the issuer's JWK Set; set either this or jwks-file."),
-            path(
-                    JWT + "jwks-ca",
-                    "",
-                    "PEM file of the CAs that verify the server of jwks-url. Empty: the system's" + " CAs."),
-            number(
-                            JWT + "jwks-refresh-interval-ms",
-                            "ms",
-                            300_000,
-                            1_000,
-                            86_400_000,
-                            "How often the keys are refreshed. A token signed by an unknown key triggers a refresh, at"
-                                    + " most every 10 s.")
-                    .hazard("a key that the issuer has withdrawn is accepted for up to this long")
-                    .reloadable(),
-            number(
-                            JWT + "jwks-stale-max-ms",
-                            "ms",
-                            86_400_000,
-                            0,
-                            31_622_400_000L,
-                            "How long cached keys stay valid while refreshing fails.")
-                    .zeroMeans("until the node stops")
-                    .hazard("too low: all JWTs are refused while the issuer is unreachable")
-                    .reloadable(),
-            text(
-                            JWT + "algorithms",
-                            "RS256,PS256,ES256",
-                            "Accepted signature algorithms, comma-separated:" + " "
-                                    + String.join(", ", JwtRules.ALGORITHMS) + ".")
-                    .reloadable(),
-            number(
-                            JWT + "clock-skew-ms",
-                            "ms",
-                            30_000,
-                            0,
-                            300_000,
-                            "Allowed difference between the issuer's clock and the node's.")
-                    .zeroMeans("none")
-                    .reloadable(),
-            number(JWT + "token-bytes-max", "bytes", 8_192, 512, 65_536, "Maximum size of a JWT.")
-                    .reloadable(),
-            text(JWT + "principal-claim", "sub", "The claim that names the principal.")
-                    .reloadable(),
-            text(JWT + "groups-claim", "groups", "The claim that names the groups: a string or a list of strings.")
-                    .reloadable(),
-            text(
-                            JWT + "prefix",
-                            "jwt:",
-                            "Prefix added to the principal and to each group, in bindings and in the audit history.")
-                    .hazard("if other principals' names begin with it, the issuer can impersonate them")
-                    .reloadable());
-
     /** Returns the JWT configuration, or null if no issuer is set. Invalid values are added to {@code problems}. */
     static ServerConfig.@Nullable Jwt parse(ResolvedSettings values, List<String> problems) {
-        String issuer = values.text(JWT + "issuer");
-        String file = values.text(JWT + "jwks-file");
-        String url = values.text(JWT + "jwks-url");
+        String issuer = values.get(ISSUER);
+        Path file = values.getOrNull(JWKS_FILE);
+        String url = values.get(JWKS_URL);
         if (issuer.isEmpty()) {
-            if (!file.isEmpty() || !url.isEmpty()) {
+            if (file != null || !url.isEmpty()) {
                 // Keys are configured, but no issuer.
                 problems.add(
                         "authentication.jwt.issuer is required when jwks-file or jwks-url is set; set it to the iss"
@@ -102,9 +85,9 @@ final class AuthenticationSettings {
             }
             return null;
         }
-        if (file.isEmpty() == url.isEmpty()) {
+        if ((file == null) == url.isEmpty()) {
             problems.add(
-                    file.isEmpty()
+                    file == null
                             ? "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given, because"
                                     + " authentication.jwt.issuer is set"
                             : "authentication.jwt.jwks-file and authentication.jwt.jwks-url are both set; remove one");
@@ -112,29 +95,29 @@ final class AuthenticationSettings {
         if (!url.isEmpty() && !isHttps(url)) {
             problems.add("authentication.jwt.jwks-url: '" + url + "' is not an https URL with a host");
         }
-        String prefix = values.text(JWT + "prefix");
+        String prefix = values.get(PREFIX);
         // Append a sample character to test whether the prefix can begin a valid principal name.
         if (!AccessChecks.isPrincipal(prefix + "x") || prefix.startsWith("spiffe:")) {
             problems.add("authentication.jwt.prefix: '" + prefix
                     + "' is not a valid prefix for principals: use letters, digits and . _ @ : / + = -, start"
                     + " with a letter or digit, and avoid the reserved prefixes meshkit:, system: and spiffe:");
         }
-        String audience = values.text(JWT + "audience");
+        String audience = values.get(AUDIENCE);
         return new ServerConfig.Jwt(
                 new JwtRules(
                         issuer,
-                        audience.isEmpty() ? values.text("cluster.id") : audience,
-                        parseAlgorithms(values.text(JWT + "algorithms"), problems),
-                        values.number(JWT + "clock-skew-ms"),
-                        (int) values.number(JWT + "token-bytes-max"),
-                        values.text(JWT + "principal-claim"),
-                        values.text(JWT + "groups-claim"),
+                        audience.isEmpty() ? values.get(NodeSettings.CLUSTER_ID) : audience,
+                        parseAlgorithms(values.get(ALGORITHMS), problems),
+                        values.get(CLOCK_SKEW_MS),
+                        values.get(TOKEN_BYTES_MAX),
+                        values.get(PRINCIPAL_CLAIM),
+                        values.get(GROUPS_CLAIM),
                         prefix),
-                file.isEmpty() ? null : values.path(JWT + "jwks-file"),
+                file,
                 url.isEmpty() || !isHttps(url) ? null : URI.create(url),
-                values.text(JWT + "jwks-ca").isEmpty() ? null : values.path(JWT + "jwks-ca"),
-                values.number(JWT + "jwks-refresh-interval-ms"),
-                values.number(JWT + "jwks-stale-max-ms"));
+                values.getOrNull(JWKS_CA),
+                values.get(JWKS_REFRESH_INTERVAL_MS),
+                values.get(JWKS_STALE_MAX_MS));
     }
 
     private static boolean isHttps(String url) {

@@ -119,7 +119,7 @@ public final class ConfigLoader {
 
     /** Validates the value against its setting, and returns it normalized. */
     private RawSetting validate(String key, RawSetting raw) {
-        Setting setting = Settings.find(key);
+        Setting<?> setting = Settings.find(key);
         if (setting == null) {
             problems.add(ConfigException.unknownSetting(raw.origin() + ": " + key, suggestion(key)));
             return raw;
@@ -148,7 +148,7 @@ public final class ConfigLoader {
                 elements.add(key.substring(0, end + 1));
             }
         });
-        for (Setting setting : Settings.ALL) {
+        for (Setting<?> setting : Settings.ALL) {
             if (!setting.key().contains("[]")) {
                 addDefault(values, setting, setting.key(), missingValuePlaceholder);
                 continue;
@@ -162,7 +162,7 @@ public final class ConfigLoader {
     }
 
     private void addDefault(
-            Map<String, RawSetting> values, Setting setting, String key, String missingValuePlaceholder) {
+            Map<String, RawSetting> values, Setting<?> setting, String key, String missingValuePlaceholder) {
         if (values.containsKey(key)) {
             return;
         }

@@ -39,7 +39,7 @@ final class Environment {
     static Map<String, RawSetting> read(
             Map<String, RawSetting> variables, List<String> problems, List<String> warnings) {
         Map<String, String> keys = new LinkedHashMap<>();
-        for (Setting setting : Settings.ALL) {
+        for (Setting<?> setting : Settings.ALL) {
             keys.put(setting.environmentName(), setting.key());
         }
         Map<String, RawSetting> values = new LinkedHashMap<>();

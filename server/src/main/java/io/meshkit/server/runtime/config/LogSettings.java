@@ -1,39 +1,32 @@
 package io.meshkit.server.runtime.config;
 
-import static io.meshkit.server.runtime.config.Setting.choice;
-import static io.meshkit.server.runtime.config.Setting.number;
-import static io.meshkit.server.runtime.config.Setting.path;
+import static io.meshkit.server.runtime.config.Section.MIB;
 
+import java.nio.file.Path;
 import java.util.List;
 
 /** Declares the {@code log.*} settings of the server's log file (not the Raft log), and reads their values. */
-final class LogSettings {
-    private static final int KIB = 1024;
-    private static final int MIB = 1024 * KIB;
+public final class LogSettings {
+
+    static final Section ALL = new Section();
+
+    public static final Setting<String> LEVEL = ALL.choice(
+                    "log.level", "info", List.of("error", "warn", "info", "debug", "trace"))
+            .means("Minimum level that is logged.")
+            .reloadable();
+    public static final Setting<Path> DIRECTORY =
+            ALL.path("log.directory", "log").means("Directory of the log file server.jsonl.");
+    public static final Setting<Long> FILE_BYTES_MAX = ALL.number(
+                    "log.file-bytes-max", "bytes", 64 * MIB, MIB, 1024 * MIB)
+            .means("Size at which a log file is rolled; also applies to console output that is appended to a file in"
+                    + " log.directory.");
+    public static final Setting<Integer> FILES_MAX =
+            ALL.integer("log.files-max", "files", 8, 1, 20).means("Rolled files to keep.");
 
     private LogSettings() {}
 
-    static final List<Setting> ALL = List.of(
-            choice(
-                            "log.level",
-                            "info",
-                            List.of("error", "warn", "info", "debug", "trace"),
-                            "Minimum level that is" + " logged.")
-                    .reloadable(),
-            path("log.directory", "log", "Directory of the log file server.jsonl."),
-            number(
-                    "log.file-bytes-max",
-                    "bytes",
-                    64 * MIB,
-                    MIB,
-                    1024 * MIB,
-                    "Size at which a log file is rolled; also applies to console output that is appended to a file in"
-                            + " log.directory."),
-            number("log.files-max", "files", 8, 1, 20, "Rolled files to keep."));
-
     static ServerConfig.Log of(ResolvedSettings values) {
         return new ServerConfig.Log(
-                values.text("log.level"), values.path("log.directory"), values.number("log.file-bytes-max"), (int)
-                        values.number("log.files-max"));
+                values.get(LEVEL), values.get(DIRECTORY), values.get(FILE_BYTES_MAX), values.get(FILES_MAX));
     }
 }

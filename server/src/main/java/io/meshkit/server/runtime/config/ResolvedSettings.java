@@ -7,13 +7,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server's settings after {@link ConfigLoader} has merged and validated all sources: each key's text and its
- * origin. {@link ServerConfig} converts them to typed values, and a reload compares two instances to find what has
+ * origin. A reload compares two instances to find what has
  * changed. Immutable.
- *
- * <p>Reading a key that does not exist is a programming error.
  */
 public final class ResolvedSettings {
     private final Path directory;
@@ -31,38 +32,30 @@ public final class ResolvedSettings {
         return warnings;
     }
 
-    String text(String key) {
-        return raw(key).text();
+    public <T> T get(Setting<T> setting) {
+        return setting.parse(raw(setting.key()).text(), directory);
     }
 
-    int port(String key) {
-        return (int) number(key);
+    /** Returns the value of a setting in a list, such as {@code members[].host}. */
+    <T> T get(Setting<T> setting, int index) {
+        return setting.parse(raw(setting.key().replace("[]", "[" + index + "]")).text(), directory);
     }
 
-    long number(String key) {
-        return Long.parseLong(text(key).replace("_", ""));
+    /** Returns null if the value is empty. */
+    <T> @Nullable T getOrNull(Setting<T> setting) {
+        return raw(setting.key()).text().isEmpty() ? null : get(setting);
     }
 
-    boolean isEnabled(String key) {
-        return Boolean.parseBoolean(text(key));
+    boolean isDefault(Setting<?> setting) {
+        return raw(setting.key()).origin().equals(RawSetting.DEFAULT);
     }
 
-    boolean isDefault(String key) {
-        return raw(key).origin().equals(RawSetting.DEFAULT);
-    }
-
-    /** Returns the value as an absolute path, resolved against the configuration file's directory. */
-    Path path(String key) {
-        return directory.resolve(text(key)).normalize();
-    }
-
-    /** Returns the number of elements in the list with this key. */
-    int count(String list) {
-        int count = 0;
-        while (hasKeyWithPrefix(list + "[" + count + "].")) {
-            count++;
-        }
-        return count;
+    /** Reads each element of the list that the setting belongs to. */
+    <E> List<E> list(Setting<?> setting, IntFunction<E> element) {
+        String list = setting.key().substring(0, setting.key().indexOf("[]"));
+        return IntStream.iterate(0, index -> hasKeyWithPrefix(list + "[" + index + "]."), index -> index + 1)
+                .mapToObj(element)
+                .toList();
     }
 
     private boolean hasKeyWithPrefix(String prefix) {
@@ -97,7 +90,7 @@ public final class ResolvedSettings {
     }
 
     private static boolean isReloadable(String key) {
-        Setting setting = Settings.find(key);
+        Setting<?> setting = Settings.find(key);
         return setting != null && setting.live();
     }
 
@@ -116,7 +109,7 @@ public final class ResolvedSettings {
     /** Formats every value as {@code key: value # origin}, in the order of {@link Settings#ALL}. */
     public String print() {
         StringBuilder out = new StringBuilder();
-        for (Setting setting : Settings.ALL) {
+        for (Setting<?> setting : Settings.ALL) {
             for (String key : keysOf(setting)) {
                 RawSetting raw = values.get(key);
                 if (raw != null) {
@@ -127,7 +120,7 @@ public final class ResolvedSettings {
         return out.toString();
     }
 
-    private List<String> keysOf(Setting setting) {
+    private List<String> keysOf(Setting<?> setting) {
         if (!setting.key().contains("[]")) {
             return List.of(setting.key());
         }

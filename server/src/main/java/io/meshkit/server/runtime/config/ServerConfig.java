@@ -1,7 +1,5 @@
 package io.meshkit.server.runtime.config;
 
-import io.meshkit.domain.budget.Budget;
-import io.meshkit.domain.usage.StorageLimits;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.SnapshotPolicy;
@@ -22,13 +20,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The typed, immutable configuration of a registry node, with one nested record for each section. {@link Settings}
- * documents the meaning, unit, default and bounds of each value.
+ * The typed, immutable configuration of a registry node, in which {@link #get} returns any setting. The
+ * components are the values that are made from several settings, or checked against each other.
  *
  * <p>Invariant: {@code node} is one of {@code members}, and {@code listen} has that member's ports.
  */
@@ -45,29 +42,25 @@ public record ServerConfig(
         Tls clientTls,
         ClientTlsRules clientTlsRules,
         Tls raftTls,
-        long tlsReloadIntervalMs,
-        long reloadIntervalMs,
+
         Path accessFile,
-        Limits limits,
+
         Http3Options http3,
         Policy transportPolicy,
         Raft raft,
-        Leases leases,
-        Storage storage,
-        Scrubbing scrubbing,
-        Watch watch,
-        Journal journal,
+
+        RocksDbOptions storage,
+
         Log log,
         @Nullable Traces traces,
-        Admission admission,
-        Denials denials,
+
         @Nullable Jwt jwt,
         Bootstrap bootstrap,
         @Nullable Tls replication,
-        Xds xds,
+
         @Nullable Dns dns,
         Probes probes,
-        boolean chaosEnabled) {
+        ResolvedSettings values) {
     private static final Pattern ORIGIN = Pattern.compile("\\*|[A-Za-z][A-Za-z0-9+.-]*://[^/?#@,\\s]+");
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
@@ -105,36 +98,6 @@ public record ServerConfig(
         }
     }
 
-    public record Limits(
-            int requestBytesMax,
-            long requestTimeoutMs,
-            long leaderWaitMs,
-            long slowRequestMs,
-            long checkpointBytesPerSecond,
-            long shutdownTimeoutMs,
-            int connectionsMax,
-            int streamsPerConnectionMax,
-            int requestsInFlightMax,
-            int sessionCallsMax,
-            int sessionFrameCallsMax,
-            long idleTimeoutMs,
-            long peersMax,
-            int handshakesPerAddress,
-            long principalRecordBytesMax,
-            long principalJournalBytesPerHour) {
-        /** The largest journal entry must fit. */
-        static final long JOURNAL_BYTES_PER_HOUR_MIN = 2 * Budget.CHANGED_BYTES_MAX;
-
-        /** Returns what each principal may store in a registry with this journal. */
-        public StorageLimits forPrincipals(Journal journal) {
-            long share = journal.bytesMax() == 0
-                    ? StorageLimits.BYTES_MAX
-                    : Math.clamp(journal.bytesMax() / 4, JOURNAL_BYTES_PER_HOUR_MIN, StorageLimits.BYTES_MAX);
-            return new StorageLimits(
-                    principalRecordBytesMax, principalJournalBytesPerHour == 0 ? share : principalJournalBytesPerHour);
-        }
-    }
-
     /**
      * The transport policy from this node's configuration.
      *
@@ -151,41 +114,6 @@ public record ServerConfig(
     public record Raft(
             boolean earlyElection, boolean links, RaftTimeouts timeouts, RaftLimits limits, SnapshotPolicy snapshots) {}
 
-    /** Lease expiry settings. The "guard" delays expiry around an outage of the registry. */
-    public record Leases(
-            long suspectGraceMs,
-            long checkpointIntervalMs,
-            int guardPercent,
-            int guardCountMin,
-            long guardWindowMs,
-            long guardHoldMaxMs,
-            String removeLeftPeers,
-            long removeLeftPeersAfterMs) {}
-
-    public record Storage(
-            RocksDbOptions options, long recentRowsBytesMax, long freeBytesMin, long freeCheckIntervalMs) {}
-
-    /** How often and how fast the data files' checksums and the members' state hashes are verified. */
-    public record Scrubbing(long intervalMs, long bytesPerSecond, long hashCheckIntervalMs) {}
-
-    public record Watch(
-            int watchersMax, int bufferRevisionsMax, long bufferBytesMax, int catchUpsMax, long bookmarkIntervalMs) {}
-
-    /** Retention limits of the journal, the history of changes that serves watches and audit queries. */
-    public record Journal(long revisionsMax, long bytesMax, long ageMaxMs, long checkIntervalMs) {}
-
-    public record Admission(
-            long identityOpsPerSecond,
-            long identityBurstOps,
-            int identityCallsMax,
-            int callsMax,
-            int reservedPercent,
-            int listsMax,
-            long memoryBytesMax,
-            long responseBytesMax,
-            long unsentBytesMax,
-            long registrationLingerMs) {}
-
     /**
      * How this node issues certificates to workloads and members.
      *
@@ -200,12 +128,7 @@ public record ServerConfig(
             @Nullable Path memberIssuerCertificate,
             @Nullable Path memberIssuerKey,
             boolean sharesKeys,
-            Path serverTrust,
-            int memberRenewPercent,
-            long joinsPerSecond) {}
-
-    /** How denied calls are buffered before they are written to the audit history. */
-    public record Denials(long flushIntervalMs, int rowsPerFlushMax, int rowsHeldMax) {}
+            Path serverTrust) {}
 
     /**
      * The issuer whose JWTs are accepted, and the source of its keys: either a file or a URL.
@@ -226,8 +149,6 @@ public record ServerConfig(
             long intervalMs,
             long canaryIntervalMs,
             @Nullable Path file) {}
-
-    public record Xds(long streamsMax, long staleMsMax) {}
 
     public record Dns(String host, int port, String domain, long ttlSeconds, int udpBytesMax, long staleMsMax) {}
 
@@ -256,48 +177,42 @@ public record ServerConfig(
     public static ServerConfig of(ResolvedSettings values) throws ConfigException {
         List<String> problems = new ArrayList<>();
         ServerConfig config = new ServerConfig(
-                clusterId(values.text("cluster.id"), problems),
-                values.text("cluster.name"),
-                values.text("node.id"),
-                values.path("node.data-dir"),
-                InitialState.valueOf(values.text("node.initial-state").toUpperCase(Locale.ROOT)),
-                newUntil(values.text("node.new-until"), problems),
+                clusterId(values.get(NodeSettings.CLUSTER_ID), problems),
+                values.get(NodeSettings.CLUSTER_NAME),
+                values.get(NodeSettings.NODE_ID),
+                values.get(NodeSettings.NODE_DATA_DIR),
+                InitialState.valueOf(values.get(NodeSettings.NODE_INITIAL_STATE).toUpperCase(Locale.ROOT)),
+                newUntil(values.get(NodeSettings.NODE_NEW_UNTIL), problems),
                 new Listen(
-                        values.text("listen.host"),
-                        values.port("listen.https-port"),
-                        values.port("listen.grpc-port"),
-                        values.port("listen.raft-port"),
-                        values.port("listen.node-port")),
-                corsOrigins(values.text("listen.cors-origins"), problems),
-                IntStream.range(0, values.count("members"))
-                        .mapToObj(index -> member(values, "members[" + index + "]."))
-                        .toList(),
-                tls(values, "tls.client."),
+                        values.get(NodeSettings.LISTEN_HOST),
+                        values.get(NodeSettings.LISTEN_HTTPS_PORT),
+                        values.get(NodeSettings.LISTEN_GRPC_PORT),
+                        values.get(NodeSettings.LISTEN_RAFT_PORT),
+                        values.get(NodeSettings.LISTEN_NODE_PORT)),
+                corsOrigins(values.get(NodeSettings.LISTEN_CORS_ORIGINS), problems),
+                values.list(NodeSettings.MEMBERS_NODE, index -> member(values, index)),
+                new Tls(
+                        values.get(NodeSettings.TLS_CLIENT_CERTIFICATE),
+                        values.get(NodeSettings.TLS_CLIENT_KEY),
+                        values.get(NodeSettings.TLS_CLIENT_CA)),
                 clientTlsRules(values),
-                tls(values, "tls.raft."),
-                values.number("tls.reload-interval-ms"),
-                values.number("node.reload-interval-ms"),
-                values.path("access.file"),
-                LimitsSettings.readLimits(values),
+                new Tls(
+                        values.get(NodeSettings.TLS_RAFT_CERTIFICATE),
+                        values.get(NodeSettings.TLS_RAFT_KEY),
+                        values.get(NodeSettings.TLS_RAFT_CA)),
+                values.get(NodeSettings.ACCESS_FILE),
                 LimitsSettings.readHttp3Options(values, problems),
                 PolicySettings.readPolicy(values),
                 RaftSettings.read(values, problems),
-                LeasesSettings.of(values),
-                StorageSettings.readStorage(values, problems),
-                StorageSettings.readScrubbing(values),
-                JournalSettings.readWatch(values),
-                JournalSettings.readJournal(values),
+                StorageSettings.options(values, problems),
                 LogSettings.of(values),
                 TracingSettings.read(values, problems),
-                AdmissionSettings.of(values),
-                DenialSettings.of(values),
                 AuthenticationSettings.parse(values, problems),
                 BootstrapSettings.read(values, problems),
                 ReplicationSettings.of(values, problems),
-                DiscoverySettings.xds(values),
                 DiscoverySettings.dns(values, problems),
                 ProbeSettings.read(values),
-                values.isEnabled("chaos.enabled"));
+                values);
         config.check(problems);
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
@@ -328,29 +243,26 @@ public record ServerConfig(
         return origins;
     }
 
-    private static Member member(ResolvedSettings values, String key) {
+    private static Member member(ResolvedSettings values, int index) {
         return new Member(
-                values.text(key + "node"),
-                values.text(key + "host"),
-                values.port(key + "https-port"),
-                values.port(key + "grpc-port"),
-                values.port(key + "raft-port"),
-                values.port(key + "node-port"));
-    }
-
-    private static Tls tls(ResolvedSettings values, String key) {
-        return new Tls(values.path(key + "certificate"), values.path(key + "key"), values.path(key + "ca"));
+                values.get(NodeSettings.MEMBERS_NODE, index),
+                values.get(NodeSettings.MEMBERS_HOST, index),
+                values.get(NodeSettings.MEMBERS_HTTPS_PORT, index),
+                values.get(NodeSettings.MEMBERS_GRPC_PORT, index),
+                values.get(NodeSettings.MEMBERS_RAFT_PORT, index),
+                values.get(NodeSettings.MEMBERS_NODE_PORT, index));
     }
 
     private static ClientTlsRules clientTlsRules(ResolvedSettings values) {
         return new ClientTlsRules(
-                ClientCertificates.ofLabel(values.text("tls.client.mtls-https")),
-                ClientCertificates.ofLabel(values.text("tls.client.mtls-http3")),
-                ClientCertificates.ofLabel(values.text("tls.client.mtls-grpc")),
-                IntStream.range(0, values.count("tls.client.named"))
-                        .mapToObj(index -> "tls.client.named[" + index + "].")
-                        .map(key -> new NamedCertificate(values.path(key + "certificate"), values.path(key + "key")))
-                        .toList());
+                ClientCertificates.ofLabel(values.get(NodeSettings.TLS_CLIENT_MTLS_HTTPS)),
+                ClientCertificates.ofLabel(values.get(NodeSettings.TLS_CLIENT_MTLS_HTTP3)),
+                ClientCertificates.ofLabel(values.get(NodeSettings.TLS_CLIENT_MTLS_GRPC)),
+                values.list(
+                        NodeSettings.TLS_CLIENT_NAMED_KEY,
+                        index -> new NamedCertificate(
+                                values.get(NodeSettings.TLS_CLIENT_NAMED_CERTIFICATE, index),
+                                values.get(NodeSettings.TLS_CLIENT_NAMED_KEY, index))));
     }
 
     private void check(List<String> problems) {
@@ -390,6 +302,10 @@ public record ServerConfig(
         if (ports.size() < 4) {
             problems.add("listen: https-port, grpc-port, raft-port and node-port must differ");
         }
+    }
+
+    public <T> T get(Setting<T> setting) {
+        return values.get(setting);
     }
 
     /** Returns this node's entry in the member list. */

@@ -1,36 +1,16 @@
 package io.meshkit.server.runtime.config;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of one server setting: its key, type, default, bounds and documentation. It is used to validate values
- * and to generate the configuration reference.
- *
- * @param key the dotted path in the file; {@code []} stands for any index of a list
- * @param unit the unit of a number, otherwise empty
- * @param defaultValue the default value, or null if the setting is required
- * @param min the inclusive minimum of a number
- * @param max the inclusive maximum of a number
- * @param choices the values of a CHOICE, otherwise empty
- * @param zeroMeaning what the value 0 means, or empty if it is not special
- * @param hazard what goes wrong when it is set badly, or empty
- * @param description what the setting does
- * @param live whether a change takes effect without a restart
+ * One server setting: its key, type, default, bounds and documentation. It validates and converts values, and is the
+ * source of the configuration reference. A {@link Section} declares it, and it does not change after that.
  */
-public record Setting(
-        String key,
-        Type type,
-        String unit,
-        @Nullable String defaultValue,
-        long min,
-        long max,
-        List<String> choices,
-        String zeroMeaning,
-        String hazard,
-        String description,
-        boolean live) {
+public final class Setting<T> {
 
     /** How the text of a value is read. */
     public enum Type {
@@ -44,47 +24,116 @@ public record Setting(
         PATH
     }
 
-    static Setting text(String key, @Nullable String defaultValue, String description) {
-        return new Setting(key, Type.TEXT, "", defaultValue, 0, 0, List.of(), "", "", description, false);
+    private final String key;
+    private final Type type;
+    private final @Nullable String defaultValue;
+    private final BiFunction<String, Path, T> parser;
+    private String unit = "";
+    private long min;
+    private long max;
+    private List<String> choices = List.of();
+    private String description = "";
+    private String zeroMeaning = "";
+    private String hazard = "";
+    private boolean live;
+
+    /** @param parser converts a valid text; it also gets the directory of the configuration file */
+    Setting(String key, Type type, @Nullable String defaultValue, BiFunction<String, Path, T> parser) {
+        this.key = key;
+        this.type = type;
+        this.defaultValue = defaultValue;
+        this.parser = parser;
     }
 
-    static Setting path(String key, @Nullable String defaultValue, String description) {
-        return new Setting(key, Type.PATH, "", defaultValue, 0, 0, List.of(), "", "", description, false);
+    Setting<T> within(String unit, long min, long max) {
+        this.unit = unit;
+        this.min = min;
+        this.max = max;
+        return this;
     }
 
-    static Setting choice(String key, String defaultValue, List<String> choices, String description) {
-        return new Setting(key, Type.CHOICE, "", defaultValue, 0, 0, choices, "", "", description, false);
+    Setting<T> oneOf(List<String> choices) {
+        this.choices = choices;
+        return this;
     }
 
-    static Setting toggle(String key, boolean defaultValue, String description) {
-        return new Setting(
-                key, Type.SWITCH, "", Boolean.toString(defaultValue), 0, 0, List.of(), "", "", description, false);
+    /** Says what the setting does. */
+    Setting<T> means(String description) {
+        this.description = description;
+        return this;
     }
 
-    static Setting number(String key, String unit, long defaultValue, long min, long max, String description) {
-        return new Setting(
-                key, Type.NUMBER, unit, Long.toString(defaultValue), min, max, List.of(), "", "", description, false);
+    /** Also accepts 0, with the given meaning. */
+    Setting<T> zeroMeans(String meaning) {
+        zeroMeaning = meaning;
+        return this;
     }
 
-    static Setting port(String key, @Nullable Integer defaultValue, String description) {
-        String text = defaultValue == null ? null : defaultValue.toString();
-        return new Setting(key, Type.NUMBER, "port", text, 1, 65_535, List.of(), "", "", description, false);
+    /** Says what goes wrong when it is set badly. */
+    Setting<T> hazard(String whatGoesWrong) {
+        hazard = whatGoesWrong;
+        return this;
     }
 
-    /** Returns a copy that also accepts 0, with the given meaning. */
-    Setting zeroMeans(String whatZeroMeans) {
-        return new Setting(key, type, unit, defaultValue, min, max, choices, whatZeroMeans, hazard, description, live);
+    /** Lets changes take effect without a restart. */
+    Setting<T> reloadable() {
+        live = true;
+        return this;
     }
 
-    /** Returns a copy that documents what goes wrong when it is set badly. */
-    Setting hazard(String whatGoesWrong) {
-        return new Setting(
-                key, type, unit, defaultValue, min, max, choices, zeroMeaning, whatGoesWrong, description, live);
+    /** Returns the dotted path in the file; {@code []} stands for any index of a list. */
+    public String key() {
+        return key;
     }
 
-    /** Returns a copy whose changes take effect without a restart. */
-    Setting reloadable() {
-        return new Setting(key, type, unit, defaultValue, min, max, choices, zeroMeaning, hazard, description, true);
+    public Type type() {
+        return type;
+    }
+
+    /** Returns null if the setting is required. */
+    public @Nullable String defaultValue() {
+        return defaultValue;
+    }
+
+    String unit() {
+        return unit;
+    }
+
+    public long min() {
+        return min;
+    }
+
+    public long max() {
+        return max;
+    }
+
+    public List<String> choices() {
+        return choices;
+    }
+
+    String description() {
+        return description;
+    }
+
+    String zeroMeaning() {
+        return zeroMeaning;
+    }
+
+    String hazard() {
+        return hazard;
+    }
+
+    public boolean live() {
+        return live;
+    }
+
+    @Override
+    public String toString() {
+        return key;
+    }
+
+    T parse(String text, Path directory) {
+        return parser.apply(text, directory);
     }
 
     /** Returns the name of the setting's environment variable, such as {@code OMNIRELAY_LISTEN_HTTPS_PORT}. */

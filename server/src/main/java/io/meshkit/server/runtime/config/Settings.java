@@ -5,42 +5,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The list of all server settings, collected from one class per section. Each of those classes declares its settings'
- * defaults and bounds, and converts their values to typed configuration. The loader, {@code --print-config} and the
+ * The list of all server settings, collected from one class per section. The loader, {@code --print-config} and the
  * reference documentation all use this list.
  */
 public final class Settings {
     private Settings() {}
 
-    static final List<String> SECTIONS = List.of(
-            "cluster",
-            "node",
-            "listen",
-            "members",
-            "tls",
-            "access",
-            "limits",
-            "http3",
-            "transport-policy",
-            "raft",
-            "leases",
-            "storage",
-            "watch",
-            "journal",
-            "log",
-            "metrics",
-            "tracing",
-            "admission",
-            "denials",
-            "authentication",
-            "bootstrap",
-            "replication",
-            "xds",
-            "dns",
-            "probes",
-            "chaos");
-
-    public static final List<Setting> ALL = Stream.of(
+    public static final List<Setting<?>> ALL = Stream.of(
                     NodeSettings.ALL,
                     LimitsSettings.ALL,
                     PolicySettings.ALL,
@@ -57,13 +28,19 @@ public final class Settings {
                     ReplicationSettings.ALL,
                     DiscoverySettings.ALL,
                     ProbeSettings.ALL)
-            .flatMap(List::stream)
+            .flatMap(section -> section.settings().stream())
+            .toList();
+
+    /** The first parts of the keys. A variable that begins with a former one is reported too. */
+    static final List<String> SECTIONS = Stream.concat(
+                    ALL.stream().map(setting -> setting.key().split("[.\\[]", 2)[0]), Stream.of("metrics"))
+            .distinct()
             .toList();
 
     /** Returns the setting for a key, which may contain list indexes, or null if there is none. */
-    static @Nullable Setting find(String key) {
+    static @Nullable Setting<?> find(String key) {
         String keyTemplate = ConfigLoader.withoutIndexes(key);
-        for (Setting setting : ALL) {
+        for (Setting<?> setting : ALL) {
             if (setting.key().equals(keyTemplate)) {
                 return setting;
             }

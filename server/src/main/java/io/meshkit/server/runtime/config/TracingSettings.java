@@ -6,46 +6,37 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Declares the {@code tracing.*} settings for exporting OpenTelemetry spans, and validates their values. */
-final class TracingSettings {
-    private static final String ENDPOINT = "tracing.endpoint";
-    private static final String SAMPLED = "tracing.sampled-per-million";
+public final class TracingSettings {
+
+    static final Section ALL = new Section();
+
+    public static final Setting<String> ENDPOINT = ALL.text("tracing.endpoint", "")
+            .means("Where spans are sent, by OTLP over HTTP: `http://localhost:4318`. Without a path, `/v1/traces` is"
+                    + " added. Empty: no tracing.");
+    public static final Setting<Long> SAMPLED_PER_MILLION = ALL.number(
+                    "tracing.sampled-per-million", "calls", 0, 0, 1_000_000)
+            .means("How many of a million calls without a `traceparent` are traced. A call with one follows its"
+                    + " caller's sampling decision.")
+            .zeroMeans("only callers begin traces");
 
     private TracingSettings() {}
-
-    /** The settings. The arguments of {@code number} are the key, unit, default, minimum, maximum and description. */
-    static final List<Setting> ALL = List.of(
-            Setting.text(
-                    ENDPOINT,
-                    "",
-                    "Where spans are sent, by OTLP over HTTP: `http://localhost:4318`. Without a path, `/v1/traces` is"
-                            + " added. Empty: no tracing."),
-            Setting.number(
-                            SAMPLED,
-                            "calls",
-                            0,
-                            0,
-                            1_000_000,
-                            "How many of a million calls without a `traceparent` are traced. A call with one follows"
-                                    + " its caller's sampling decision.")
-                    .zeroMeans("only callers begin traces"));
 
     /**
      * Returns the tracing configuration, or null if tracing is off or the endpoint is invalid, which adds a problem.
      */
     static ServerConfig.@Nullable Traces read(ResolvedSettings values, List<String> problems) {
-        String text = values.text(ENDPOINT);
+        String text = values.get(ENDPOINT);
         if (text.isEmpty()) {
             return null;
         }
         URI endpoint = parseEndpoint(text);
         if (endpoint == null) {
             // Do not quote the value, which may contain a password.
-            problems.add(ENDPOINT
-                    + ": must be an http or https address without a user name or password, such as"
+            problems.add("tracing.endpoint: must be an http or https address without a user name or password, such as"
                     + " http://localhost:4318");
             return null;
         }
-        return new ServerConfig.Traces(endpoint, values.number(SAMPLED));
+        return new ServerConfig.Traces(endpoint, values.get(SAMPLED_PER_MILLION));
     }
 
     private static @Nullable URI parseEndpoint(String text) {

@@ -1,5 +1,8 @@
 package io.meshkit.server.security.admission;
 
+import io.meshkit.server.runtime.config.AdmissionSettings;
+import io.meshkit.server.runtime.config.DiscoverySettings;
+import io.meshkit.server.runtime.config.JournalSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 
 /**
@@ -42,19 +45,19 @@ public record AdmissionLimits(
     private static final long SIXTH_OF_THE_HEAP = Runtime.getRuntime().maxMemory() / 6;
 
     public static AdmissionLimits of(ServerConfig config) {
-        ServerConfig.Admission admission = config.admission();
+
         return new AdmissionLimits(
-                admission.identityOpsPerSecond(),
-                admission.identityBurstOps(),
-                admission.identityCallsMax(),
-                admission.callsMax(),
-                admission.reservedPercent(),
-                admission.listsMax() == 0 ? HALF_OF_THE_CORES : admission.listsMax(),
-                config.watch().watchersMax(),
-                config.xds().streamsMax(),
-                admission.memoryBytesMax() == 0 ? SIXTH_OF_THE_HEAP : admission.memoryBytesMax(),
-                admission.unsentBytesMax() == 0 ? SIXTH_OF_THE_HEAP : admission.unsentBytesMax(),
-                admission.responseBytesMax());
+                config.get(AdmissionSettings.IDENTITY_OPS_PER_SECOND),
+                config.get(AdmissionSettings.IDENTITY_BURST_OPS),
+                config.get(AdmissionSettings.IDENTITY_CALLS_MAX),
+                config.get(AdmissionSettings.CALLS_MAX),
+                config.get(AdmissionSettings.RESERVED_PERCENT),
+                (int) orIfZero(config.get(AdmissionSettings.LISTS_MAX), HALF_OF_THE_CORES),
+                config.get(JournalSettings.WATCH_WATCHERS_MAX),
+                config.get(DiscoverySettings.XDS_STREAMS_MAX),
+                orIfZero(config.get(AdmissionSettings.MEMORY_BYTES_MAX), SIXTH_OF_THE_HEAP),
+                orIfZero(config.get(AdmissionSettings.UNSENT_BYTES_MAX), SIXTH_OF_THE_HEAP),
+                config.get(AdmissionSettings.RESPONSE_BYTES_MAX));
     }
 
     /**
@@ -92,5 +95,9 @@ public record AdmissionLimits(
     /** Returns the maximum concurrent calls of one identity, including keep-alives and admin calls. */
     int identityCallsWithReserveMax() {
         return identityCallsMax + Math.toIntExact(Math.ceilDiv((long) identityCallsMax * reservedPercent, 100));
+    }
+
+    private static long orIfZero(long configured, long otherwise) {
+        return configured == 0 ? otherwise : configured;
     }
 }

@@ -7,6 +7,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.runtime.clock.NodeClock;
 import io.meshkit.server.runtime.config.ConfigSources;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ResolvedSettings.Difference;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class ReloaderTest {
         ConfigSources sources = new ConfigSources(config, environment, Map.of(), List.of());
         ValidatedConfig loaded = ValidatedConfig.from(sources, Instant.now());
         live = new LiveConfig(loaded.config());
-        slowMs = live.value("slow requests", now -> now.limits().slowRequestMs());
+        slowMs = live.value("slow requests", now -> now.get(LimitsSettings.SLOW_REQUEST_MS));
         reloader = new Reloader(sources, loaded.values(), live, () -> now);
         lookTwice();
         assertThat(reloader.history()).isEmpty();
@@ -65,7 +66,7 @@ class ReloaderTest {
         assertThat(slowMs.get()).isEqualTo(1_000);
         reloader.poll();
         assertThat(slowMs.get()).isEqualTo(7);
-        assertThat(live.get().limits().slowRequestMs()).isEqualTo(7);
+        assertThat(live.get().get(LimitsSettings.SLOW_REQUEST_MS)).isEqualTo(7);
 
         assertThat(reloader.history()).singleElement().satisfies(reload -> {
             assertThat(reload.outcome()).isEqualTo("applied");
@@ -133,7 +134,7 @@ class ReloaderTest {
         lookTwice();
 
         assertThat(slowMs.get()).isEqualTo(1_000);
-        assertThat(live.get().limits().leaderWaitMs()).isEqualTo(3_000);
+        assertThat(live.get().get(LimitsSettings.LEADER_WAIT_MS)).isEqualTo(3_000);
         assertThat(reloader.history()).singleElement().satisfies(reload -> {
             assertThat(reload.outcome()).isEqualTo("refused");
             assertThat(reload.problems())
@@ -159,7 +160,7 @@ class ReloaderTest {
     void partThatRefuses_hasAllOthersGoBack() throws Exception {
         live.register(
                 "policy",
-                now -> now.limits().leaderWaitMs(),
+                now -> now.get(LimitsSettings.LEADER_WAIT_MS),
                 ms -> {
                     throw new IllegalArgumentException("it does not fit");
                 },
@@ -168,7 +169,7 @@ class ReloaderTest {
         lookTwice();
 
         assertThat(slowMs.get()).isEqualTo(1_000);
-        assertThat(live.get().limits().slowRequestMs()).isEqualTo(1_000);
+        assertThat(live.get().get(LimitsSettings.SLOW_REQUEST_MS)).isEqualTo(1_000);
         assertThat(reloader.history().getFirst().problems()).containsExactly("policy: it does not fit");
     }
 
@@ -179,7 +180,7 @@ class ReloaderTest {
 
         Difference waiting = new Difference("limits.connections-max", "10000", "77", false);
         assertThat(slowMs.get()).isEqualTo(13);
-        assertThat(live.get().limits().connectionsMax()).isEqualTo(10_000);
+        assertThat(live.get().get(LimitsSettings.CONNECTIONS_MAX)).isEqualTo(10_000);
         assertThat(reloader.pendingRestart()).containsExactly(waiting);
         assertThat(reloader.history().getFirst().pendingRestart()).containsExactly(waiting);
         assertThat(metric("omnirelay_config_waiting_settings")).isEqualTo(1L);

@@ -10,10 +10,10 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.options.Scope;
 import io.meshkit.server.api.FakeReplica;
 import io.meshkit.server.api.Peers;
+import io.meshkit.server.leader.upkeep.JournalRetention;
 import io.meshkit.server.leader.upkeep.PeerRetention;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.TestHandlers;
-import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.TestAccess;
 import io.meshkit.server.security.admission.Admission;
 import io.meshkit.server.security.admission.AdmissionLimits;
@@ -48,7 +48,7 @@ class CapacityRpcHandlersTest {
     private GetCapacityResponse capacity() {
         return (GetCapacityResponse) TestHandlers.of(new CapacityRpcHandlers(
                         replica,
-                        () -> new ServerConfig.Journal(1_000, 2_000, 0, 1),
+                        () -> new JournalRetention(1_000, 2_000, 0),
                         () -> new PeerRetention("auto", 1_000),
                         directory,
                         admission,

@@ -14,6 +14,7 @@ import io.meshkit.server.quorum.status.QuorumStatus;
 import io.meshkit.server.quorum.status.Readiness;
 import io.meshkit.server.runtime.clock.CheckedClock;
 import io.meshkit.server.runtime.clock.NodeClock;
+import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.runtime.telemetry.Tracing;
 import io.meshkit.server.security.access.AdminAccessExpiry;
@@ -57,7 +58,7 @@ final class NodePorts {
                         Optional::empty,
                         CheckedClock.of(NodeClock.system())),
                 new LeaderLog(replica, disk),
-                () -> config.limits().checkpointBytesPerSecond(),
+                () -> config.get(LimitsSettings.CHECKPOINT_BYTES_PER_SECOND),
                 services,
                 Tracing.OFF,
                 NodeClock.system(),

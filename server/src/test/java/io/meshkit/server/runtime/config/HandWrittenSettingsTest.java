@@ -37,8 +37,8 @@ class HandWrittenSettingsTest {
         ResolvedSettings values = load(
                 "\uFEFFOMNIRELAY_TLS_CLIENT_MTLS_HTTPS=required\r\nOMNIRELAY_LOG_LEVEL=debug\r\n".getBytes(charset));
 
-        assertThat(values.text("tls.client.mtls-https")).isEqualTo("required");
-        assertThat(values.text("log.level")).isEqualTo("debug");
+        assertThat(values.get(NodeSettings.TLS_CLIENT_MTLS_HTTPS)).isEqualTo("required");
+        assertThat(values.get(LogSettings.LEVEL)).isEqualTo("debug");
         assertThat(values.warnings()).isEmpty();
     }
 
@@ -60,7 +60,7 @@ class HandWrittenSettingsTest {
         ResolvedSettings values =
                 load("# A comment.\nFIRST=one\nPASSED_ON\n\n  export OMNIRELAY_CLUSTER_NAME" + assignment);
 
-        assertThat(values.text("cluster.name")).isEqualTo(value);
+        assertThat(values.get(NodeSettings.CLUSTER_NAME)).isEqualTo(value);
     }
 
     @ParameterizedTest
@@ -88,9 +88,9 @@ class HandWrittenSettingsTest {
         ResolvedSettings values =
                 load("OMNIRELAY_LOG_LEVEL=DEBUG\nOMNIRELAY_HTTP3_ENABLED=FALSE\nOMNIRELAY_LISTEN_HTTPS_PORT=\"9440\"");
 
-        assertThat(values.text("log.level")).isEqualTo("debug");
-        assertThat(values.text("http3.enabled")).isEqualTo("false");
-        assertThat(values.port("listen.https-port")).isEqualTo(9440);
+        assertThat(values.get(LogSettings.LEVEL)).isEqualTo("debug");
+        assertThat(values.get(LimitsSettings.HTTP3_ENABLED)).isFalse();
+        assertThat(values.get(NodeSettings.LISTEN_HTTPS_PORT)).isEqualTo(9440);
     }
 
     @Test

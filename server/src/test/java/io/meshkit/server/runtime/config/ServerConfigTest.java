@@ -33,17 +33,31 @@ class ServerConfigTest {
         assertThat(config.listen()).isEqualTo(new ServerConfig.Listen("127.0.0.1", 9440, 9441, 9442, 9443));
         assertThat(config.members())
                 .containsExactly(new ServerConfig.Member("node-1", "127.0.0.1", 9440, 9441, 9442, 9443));
-        assertThat(config.limits())
-                .isEqualTo(new ServerConfig.Limits(
-                        1 << 20, 10_000, 3_000, 1_000, 64L << 20, 10_000, 10_000, 256, 8_192, 1_024, 256, 60_000, 0, 0,
-                        2L << 30, 0));
-        assertThat(config.limits().forPrincipals(config.journal())).isEqualTo(StorageLimits.DEFAULTS);
+        assertThat(config.get(LimitsSettings.REQUEST_BYTES_MAX)).isEqualTo(1 << 20);
+        assertThat(config.get(LimitsSettings.REQUEST_TIMEOUT_MS)).isEqualTo(10_000);
+        assertThat(config.get(LimitsSettings.LEADER_WAIT_MS)).isEqualTo(3_000);
+        assertThat(config.get(LimitsSettings.SLOW_REQUEST_MS)).isEqualTo(1_000);
+        assertThat(config.get(LimitsSettings.CHECKPOINT_BYTES_PER_SECOND)).isEqualTo(64L << 20);
+        assertThat(config.get(LimitsSettings.SHUTDOWN_TIMEOUT_MS)).isEqualTo(10_000);
+        assertThat(config.get(LimitsSettings.CONNECTIONS_MAX)).isEqualTo(10_000);
+        assertThat(config.get(LimitsSettings.STREAMS_PER_CONNECTION_MAX)).isEqualTo(256);
+        assertThat(config.get(LimitsSettings.REQUESTS_IN_FLIGHT_MAX)).isEqualTo(8_192);
+        assertThat(config.get(LimitsSettings.SESSION_CALLS_MAX)).isEqualTo(1_024);
+        assertThat(config.get(LimitsSettings.SESSION_FRAME_CALLS_MAX)).isEqualTo(256);
+        assertThat(config.get(LimitsSettings.IDLE_TIMEOUT_MS)).isEqualTo(60_000);
+        assertThat(config.get(LimitsSettings.PEERS_MAX)).isEqualTo(0);
+        assertThat(config.get(LimitsSettings.HANDSHAKES_PER_ADDRESS)).isEqualTo(0);
+        assertThat(config.get(LimitsSettings.PRINCIPAL_RECORD_BYTES_MAX)).isEqualTo(2L << 30);
+        assertThat(config.get(LimitsSettings.PRINCIPAL_JOURNAL_BYTES_PER_HOUR)).isEqualTo(0);
+        assertThat(LimitsSettings.forPrincipals(config)).isEqualTo(StorageLimits.DEFAULTS);
         assertThat(config.raft())
                 .as("what the replica itself takes for the default")
                 .isEqualTo(new ServerConfig.Raft(
                         true, true, RaftTimeouts.defaults(), RaftLimits.defaults(), SnapshotPolicy.defaults()));
-        assertThat(config.storage())
-                .isEqualTo(new ServerConfig.Storage(RocksDbOptions.defaults(), 32L << 20, 512L << 20, 1_000));
+        assertThat(config.storage()).isEqualTo(RocksDbOptions.defaults());
+        assertThat(config.get(StorageSettings.RECENT_ROWS_BYTES_MAX)).isEqualTo(32L << 20);
+        assertThat(config.get(StorageSettings.FREE_BYTES_MIN)).isEqualTo(512L << 20);
+        assertThat(config.get(StorageSettings.FREE_CHECK_INTERVAL_MS)).isEqualTo(1_000);
         assertThat(config.log()).isEqualTo(new ServerConfig.Log("info", directory.resolve("log"), 64L << 20, 8));
     }
 
@@ -150,7 +164,7 @@ class ServerConfigTest {
 
     @ParameterizedTest
     @MethodSource("numbers")
-    void load_numberAtItsBounds_isTaken(Setting setting) throws Exception {
+    void load_numberAtItsBounds_isTaken(Setting<?> setting) throws Exception {
         for (long bound : List.of(setting.min(), setting.max())) {
             assertThat(problems(setting.key() + "=" + bound))
                     .as("%s = %d", setting.key(), bound)
@@ -160,7 +174,7 @@ class ServerConfigTest {
 
     @ParameterizedTest
     @MethodSource("numbers")
-    void load_numberBeyondItsBounds_isRefused(Setting setting) throws Exception {
+    void load_numberBeyondItsBounds_isRefused(Setting<?> setting) throws Exception {
         for (long outside : List.of(setting.min() - 1, setting.max() + 1)) {
             assertThat(problems(setting.key() + "=" + outside))
                     .as("%s = %d", setting.key(), outside)
@@ -174,7 +188,7 @@ class ServerConfigTest {
         assertThat(problems("limits.peers-max=0")).isEmpty();
     }
 
-    static List<Setting> numbers() {
+    static List<Setting<?>> numbers() {
         return Settings.ALL.stream()
                 .filter(setting ->
                         setting.type() == Setting.Type.NUMBER && !setting.key().contains("[]"))
@@ -298,8 +312,7 @@ class ServerConfigTest {
 
     private long slowRequestMs(String document, Map<String, String> environment, List<String> flags) throws Exception {
         return ServerConfig.load(ConfigFiles.write(directory, document), environment, flags)
-                .limits()
-                .slowRequestMs();
+                .get(LimitsSettings.SLOW_REQUEST_MS);
     }
 
     private ServerConfig load(String document) throws Exception {

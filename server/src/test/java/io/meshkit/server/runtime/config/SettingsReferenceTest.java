@@ -37,7 +37,7 @@ class SettingsReferenceTest {
             | key | default | bounds | reload | meaning |
             |---|---|---|---|---|
             """);
-        for (Setting setting : Settings.ALL) {
+        for (Setting<?> setting : Settings.ALL) {
             page.append("| `").append(setting.key()).append("` | ");
             page.append(standard(setting));
             page.append(" | ")
@@ -49,14 +49,14 @@ class SettingsReferenceTest {
         return page.toString();
     }
 
-    private static String standard(Setting setting) {
+    private static String standard(Setting<?> setting) {
         if (setting.defaultValue() == null) {
             return "required";
         }
         return setting.defaultValue().isEmpty() ? "none" : "`" + setting.defaultValue() + "`";
     }
 
-    private static String bounds(Setting setting) {
+    private static String bounds(Setting<?> setting) {
         return switch (setting.type()) {
             case NUMBER -> setting.min() + "–" + setting.max() + (setting.unit().isEmpty() ? "" : " " + setting.unit());
             case CHOICE -> String.join(", ", setting.choices());
@@ -66,7 +66,7 @@ class SettingsReferenceTest {
         };
     }
 
-    private static String meaning(Setting setting) {
+    private static String meaning(Setting<?> setting) {
         List<String> sentences = new ArrayList<>(List.of(setting.description()));
         if (!setting.zeroMeaning().isEmpty()) {
             sentences.add("0: " + setting.zeroMeaning() + ".");
