@@ -5,7 +5,7 @@ lock_dir=$here/target/omnirelay-build.lock
 
 # Prints the POMs and sources that are newer than the file $1.
 changed_since() {
-    (cd "$here" && find pom.xml .mvn omnirelay ./*/pom.xml ./*/src/main ./server/*/pom.xml ./server/*/src/main \
+    (cd "$here" && find pom.xml .mvn omnirelay ./*/pom.xml ./*/src/main ./*/src/build ./server/*/pom.xml ./server/*/src/main \
         ./cli/*/pom.xml ./cli/*/src/main ./jepsen/*/pom.xml ./jepsen/*/src/main \
         ./raft-state-machine/*/pom.xml ./raft-state-machine/*/src/main -newer "$1" -print 2>/dev/null)
 }

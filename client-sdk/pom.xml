@@ -20,6 +20,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- For javadoc: these are no API. -->
     <excludePackageNames>io.meshkit.client.internal.*</excludePackageNames>
+    <generated.methods>${project.build.directory}/generated-sources/sdk</generated.methods>
   </properties>
 
   <dependencies>
@@ -66,11 +67,61 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The module's descriptor, into the jar only: compiling and testing know no modules. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>generated-methods</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources combine.self="override">
+                <source>${generated.methods}</source>
+              </sources>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Compiling the generator with the tests lets the linters check it. -->
+            <id>generator</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources combine.self="override">
+                <source>src/build/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <id>generate-methods</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target xmlns:unless="ant:unless">
+                <uptodate property="generated" targetfile="${generated.methods}/io/meshkit/client/PeersMethods.java">
+                  <srcfiles dir="src/build/java"/>
+                  <srcfiles dir="../api/src/main/proto"/>
+                </uptodate>
+                <delete dir="${generated.methods}" quiet="true" unless:set="generated"/>
+                <java sourcefile="${project.basedir}/src/build/java/io/meshkit/client/GenerateMethods.java" fork="true"
+                      failonerror="true" classpathref="maven.runtime.classpath" unless:set="generated">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="${generated.methods}/io/meshkit/client"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The module's descriptor, into the jar only: compiling and testing know no modules. -->
             <id>module</id>
             <phase>package</phase>
             <goals>

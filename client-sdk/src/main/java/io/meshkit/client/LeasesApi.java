@@ -4,27 +4,16 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.internal.Quantities;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Supervision;
-import io.meshkit.client.internal.threads.Blocking;
-import io.meshkit.v1.GetLeaseSummaryRequest;
-import io.meshkit.v1.GetLeaseSummaryResponse;
-import io.meshkit.v1.KeepAliveRequest;
-import io.meshkit.v1.KeepAliveResponse;
-import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.LeaseStatus;
-import io.meshkit.v1.ListLeasesRequest;
-import io.meshkit.v1.ListLeasesResponse;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
  * Renews and inspects the leases of peers, workers and election candidates. A lease expires unless it is renewed within
  * its TTL. Obtain it from {@link MeshKitClient#leases()}.
  */
-public class LeasesApi {
-    private final MeshKitClient client;
+public class LeasesApi extends LeasesMethods {
 
     /** Constructor for test fakes. Any method that the subclass does not override fails. */
     protected LeasesApi() {
@@ -32,7 +21,7 @@ public class LeasesApi {
     }
 
     LeasesApi(MeshKitClient client) {
-        this.client = client;
+        super(client);
     }
 
     /**
@@ -71,38 +60,5 @@ public class LeasesApi {
         };
         return client.leaseKeeper()
                 .startRenewing(id, ttl, client.clock().fromSystemNanos(sentNanos), guarded, supervision);
-    }
-
-    /** Renews the leases once, and returns one status per id, in order. */
-    public List<LeaseStatus> keepAlive(List<Long> ids) {
-        return Blocking.await(keepAliveAsync(ids));
-    }
-
-    public CompletableFuture<List<LeaseStatus>> keepAliveAsync(List<Long> ids) {
-        return client.callAndMap(
-                LeaseServiceGrpc.getKeepAliveMethod(),
-                KeepAliveRequest.newBuilder().addAllIds(ids).build(),
-                KeepAliveResponse::getLeasesList);
-    }
-
-    /** Returns the status of each lease, in order, without renewing it. */
-    public List<LeaseStatus> list(List<Long> ids) {
-        return Blocking.await(listAsync(ids));
-    }
-
-    public CompletableFuture<List<LeaseStatus>> listAsync(List<Long> ids) {
-        return client.callAndMap(
-                LeaseServiceGrpc.getListLeasesMethod(),
-                ListLeasesRequest.newBuilder().addAllIds(ids).build(),
-                ListLeasesResponse::getLeasesList);
-    }
-
-    public GetLeaseSummaryResponse summary() {
-        return Blocking.await(summaryAsync());
-    }
-
-    public CompletableFuture<GetLeaseSummaryResponse> summaryAsync() {
-        return client.callAsync(
-                LeaseServiceGrpc.getGetLeaseSummaryMethod(), GetLeaseSummaryRequest.getDefaultInstance());
     }
 }
