@@ -1,6 +1,8 @@
 package io.omnirelay.cli;
 
-import io.omnirelay.cli.mesh.RecordWrite;
+import io.omnirelay.cli.mesh.RecordArguments;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
+import io.omnirelay.cli.mesh.records.SharedVerbs;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -41,7 +43,7 @@ final class CommandTree {
      */
     private record Subcommand(
             List<String> names,
-            String description,
+            List<String> description,
             boolean hidden,
             @Nullable AnnotatedElement declaration) {
         String name() {
@@ -113,16 +115,19 @@ final class CommandTree {
             if (!loadsAll && child.names().stream().noneMatch(argumentWords::contains)) {
                 CommandSpec stub = CommandSpec.create()
                         .aliases(child.names().stream().skip(1).toArray(String[]::new));
-                stub.usageMessage().description(child.description()).hidden(child.hidden());
+                stub.usageMessage()
+                        .description(child.description().stream().limit(1).toArray(String[]::new))
+                        .hidden(child.hidden());
                 parent.addSubcommand(child.name(), stub);
             } else if (declaration != null) {
                 add(parent, declaration, depth);
             } else {
-                CommandLine verb = SharedVerbs.build(
-                        type,
-                        child.name(),
-                        () -> new CommandLine(find(type, "put").orElseThrow(), factory));
-                verb.getCommandSpec().name(child.name()).usageMessage().description(child.description());
+                CommandLine verb = SharedVerbs.build(child.name(), find(type, "put"), factory);
+                verb.getCommandSpec()
+                        .usageMessage()
+                        .description(child.description().toArray(String[]::new));
+                RecordArguments.addAll(
+                        verb.getCommandSpec(), RecordGroup.of(type).orElseThrow());
                 parent.addSubcommand(child.name(), verb);
             }
         }
@@ -132,10 +137,10 @@ final class CommandTree {
         CommandLine subcommand = new CommandLine(child, factory);
         if (child instanceof Class<?> type) {
             addBelow(subcommand, type, depth + 1);
-        } else {
-            CommandSpec spec = subcommand.getCommandSpec();
-            RecordWrite.configure(spec, spec.name().equals("update") ? RecordWrite.Verb.UPDATE : RecordWrite.Verb.PUT);
         }
+        RecordArguments.addAll(
+                subcommand.getCommandSpec(),
+                RecordGroup.of(parent.getCommandSpec().userObject().getClass()).orElse(null));
         parent.addSubcommand(names(child, commandOf(child)).get(0), subcommand);
     }
 
@@ -172,17 +177,22 @@ final class CommandTree {
         if (addsMethodsManually(type)) {
             declarations.addAll(CommandLine.getCommandMethods(type, null));
         }
-        if (declarations.isEmpty()) {
-            return List.of();
-        }
+
         List<Subcommand> children = new ArrayList<>();
         for (AnnotatedElement child : declarations) {
             Command command = commandOf(child);
-            String description = command.description().length == 0 ? "" : command.description()[0];
-            children.add(new Subcommand(names(child, command), description, command.hidden(), child));
+
+            children.add(
+                    new Subcommand(names(child, command), List.of(command.description()), command.hidden(), child));
         }
-        SharedVerbs.missingFrom(type, children.stream().map(Subcommand::name).toList())
-                .forEach((name, description) -> children.add(new Subcommand(List.of(name), description, false, null)));
+        RecordGroup.of(type)
+                .ifPresent(group -> SharedVerbs.missingFrom(
+                                group, children.stream().map(Subcommand::name).toList())
+                        .forEach((name, description) ->
+                                children.add(new Subcommand(List.of(name), description, false, null))));
+        if (children.isEmpty()) {
+            return children;
+        }
         List<String> everyday = EverydayCommands.of(commandOf(type).name());
         children.sort(Comparator.comparingInt(
                 child -> everyday.contains(child.name()) ? everyday.indexOf(child.name()) : everyday.size()));

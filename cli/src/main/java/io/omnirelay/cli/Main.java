@@ -9,6 +9,7 @@ import io.omnirelay.cli.context.ContextCommand;
 import io.omnirelay.cli.context.VersionCommand;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.records.NameSuggestion;
+import io.omnirelay.cli.mesh.records.SharedVerbs;
 import io.omnirelay.cli.output.ErrorPrinter;
 import io.omnirelay.cli.output.FailureRecordingStream;
 import io.omnirelay.cli.output.Streams;

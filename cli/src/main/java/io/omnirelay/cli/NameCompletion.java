@@ -7,7 +7,6 @@ import io.omnirelay.cli.context.ContextCommand;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.records.NameLookup;
 import io.omnirelay.cli.mesh.records.NameSource;
-import io.omnirelay.cli.mesh.records.RecordGroup;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.startup.HeadStart;
 import java.io.File;
@@ -101,7 +100,7 @@ final class NameCompletion {
         if (takesContext(command, argument)) {
             return NamedContexts.of(streams).all().keySet();
         }
-        Optional<MeshCommand> mesh = RecordGroup.meshAbove(command);
+        Optional<MeshCommand> mesh = MeshCommand.above(command);
         Optional<NameSource> source = mesh.flatMap(_ -> NameSource.of(command, argument));
         if (source.isEmpty()) {
             return List.of();

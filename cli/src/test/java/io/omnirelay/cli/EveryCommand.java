@@ -1,11 +1,12 @@
 package io.omnirelay.cli;
 
 import io.meshkit.v1.BackupHeader;
-import io.omnirelay.cli.mesh.records.WatchCommand;
+import io.omnirelay.cli.mesh.records.SharedVerbs;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.snapshot.BackupWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -175,7 +176,9 @@ final class EveryCommand {
 
     /** Whether it calls an RPC that no other command is for. */
     static boolean isForAVerb(Sample sample) {
-        return !(sample.spec().userObject() instanceof WatchCommand)
+        return !(sample.spec().userObject() instanceof Method method
+                        && method.getDeclaringClass() == SharedVerbs.class
+                        && method.getName().equals("watch"))
                 && MORE.stream().noneMatch(line -> (line + " ").startsWith(sample.path() + " "));
     }
 

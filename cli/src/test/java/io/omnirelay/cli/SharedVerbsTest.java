@@ -2,7 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnirelay.cli.mesh.records.RecordGroup;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import java.util.Map;

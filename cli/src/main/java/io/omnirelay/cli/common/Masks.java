@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the protobuf field mask of an update request, which lists the fields to overwrite: those that the record sets,
@@ -65,12 +64,9 @@ public final class Masks {
         return mask.build();
     }
 
-    /** Adds the path if the value of its option is not null. */
-    public Masks add(String path, @Nullable Object optionValue) {
-        if (optionValue != null) {
-            paths.add(path);
-        }
-        return this;
+    /** Adds the path of a field. A nested one is merged. */
+    public void add(String path) {
+        (path.contains(".") ? mergePaths : paths).add(path);
     }
 
     /** Adds nested paths. One that has no value in the record is removed. */

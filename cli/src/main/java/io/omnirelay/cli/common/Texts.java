@@ -1,12 +1,10 @@
 package io.omnirelay.cli.common;
 
-import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +20,6 @@ public final class Texts {
 
     public static List<String> orEmpty(@Nullable List<String> optionValue) {
         return optionValue == null ? List.of() : optionValue;
-    }
-
-    /** Converts the names of protobuf enum values to their numbers. */
-    public static List<Integer> enumNumbers(EnumDescriptor type, @Nullable List<String> optionValue) {
-        return orEmpty(optionValue).stream()
-                .map(text -> Names.parse(type, text).getNumber())
-                .toList();
     }
 
     /** Parses a duration such as {@code 30s} into a protobuf duration. */

@@ -1,29 +1,27 @@
 package io.omnirelay.cli.mesh;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.meshkit.api.internal.ListResponses;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.PolicyRequirement;
 import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.Revocation;
+import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.VisibleReads;
-import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.mesh.tables.AccessTexts;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.BootstrapTexts;
-import io.omnirelay.cli.mesh.tables.PolicyTexts;
-import io.omnirelay.cli.mesh.tables.RebalanceTexts;
-import io.omnirelay.cli.mesh.tables.ServiceTexts;
-import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.mesh.watch.LineView;
 import io.omnirelay.cli.mesh.watch.LiveTable;
 import io.omnirelay.cli.mesh.watch.RowView;
 import io.omnirelay.cli.mesh.watch.WatchView;
-import io.omnirelay.cli.mesh.watch.WatchedKind;
 import io.omnirelay.cli.output.Details;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
@@ -36,13 +34,16 @@ import java.io.PrintStream;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * {@code omnirelay mesh}: the parent of all commands that read or change the registry's records. Subcommands build a
@@ -66,6 +67,15 @@ public final class MeshCommand {
 
     public MeshCommand(Streams streams) {
         this.streams = streams;
+    }
+
+    /** Returns the {@code mesh} command above the given one, which holds the common options. */
+    public static Optional<MeshCommand> above(CommandSpec command) {
+        return Stream.iterate(command, each -> each != null, CommandSpec::parent)
+                .map(CommandSpec::userObject)
+                .filter(MeshCommand.class::isInstance)
+                .map(MeshCommand.class::cast)
+                .findFirst();
     }
 
     public Streams streams() {
@@ -149,26 +159,14 @@ public final class MeshCommand {
         }
     }
 
-    /**
-     * Prints the list, and then every change, until Ctrl-C.
-     *
-     * @param list the request of the list RPC, whose filters also apply to the watch
-     * @param watchedKind supplies the watch request and the table for this record kind
-     */
-    public <E extends Message> int watch(Message list, WatchedKind<E> watchedKind, ListFlags flags) {
-        if (flags.limit != Long.MAX_VALUE) {
-            throw OptionValues.conflict("--limit", "--watch");
-        }
-        FieldDescriptor orderByField = list.getDescriptorForType().findFieldByName("order_by");
-        if (orderByField != null && !list.getField(orderByField).equals("")) {
-            throw OptionValues.conflict("--sort", "--watch");
-        }
+    /** Prints the records that the request of a watch RPC selects, and then every change, until Ctrl-C. */
+    public int watch(Message request, RecordGroup group) {
         WatchView view = global.format() != Format.TABLE
                 ? new LineView(streams, global.format())
                 : streams.canRedraw() && global.rows() != Rows.NAMES
-                        ? new LiveTable<>(streams().withHeaders(true), watchedKind, streams.window())
-                        : new RowView<>(streams(), watchedKind);
-        return WatchRun.run(this, watchedKind.toWatchRequest(list), WatchRun.OnCompaction.RELOAD, view);
+                        ? new LiveTable(streams().withHeaders(true), group, streams.window())
+                        : new RowView(streams(), group);
+        return WatchRun.run(this, request, WatchRun.OnCompaction.RELOAD, view);
     }
 
     public <E extends Message> void printListDocument(
@@ -298,7 +296,7 @@ public final class MeshCommand {
             return;
         }
         streams.out().println(subjectPrefix(record) + outcome(successWord, result));
-        PolicyTexts.printRequirements(result, streams());
+        printRequirements(result, streams());
         if (record != null && !awaitsApproval) {
             printRecord(record);
         }
@@ -336,28 +334,15 @@ public final class MeshCommand {
 
     private void printRecord(Message record) {
         switch (record) {
-            case io.meshkit.v1.Peer peer -> printRow(Tables.PEERS, peer);
-            case io.meshkit.v1.Cluster cluster -> printRow(Tables.CLUSTERS, cluster);
-            case io.meshkit.v1.Shard shard -> printRow(Tables.SHARDS, shard);
-            case io.meshkit.v1.Leadership leadership -> printRow(Tables.LEADERSHIPS, leadership);
-            case io.meshkit.v1.Role role -> printRow(AccessTexts.ROLES, role);
-            case io.meshkit.v1.Binding binding -> printRow(AccessTexts.BINDINGS, binding);
-            case io.meshkit.v1.AccessToken token -> printRow(AccessTexts.TOKENS, token);
-            case io.meshkit.v1.WorkloadCertificate certificate ->
+            case WorkloadCertificate certificate ->
                 printRow(BootstrapTexts.certificates(() -> updatedAtMs(certificate.getMeta())), certificate);
-            case io.meshkit.v1.Revocation revocation -> printRow(BootstrapTexts.REVOCATIONS, revocation);
-            case io.meshkit.v1.IssuingPolicy policy -> printRow(BootstrapTexts.POLICIES, policy);
-            case io.meshkit.v1.JoinToken token ->
-                printRow(BootstrapTexts.tokens(() -> updatedAtMs(token.getMeta())), token);
-            case io.meshkit.v1.NamespaceQuota quota -> printRow(Tables.QUOTAS, quota);
-            case io.meshkit.v1.Service service -> printRow(ServiceTexts.SERVICES, service);
-            case io.meshkit.v1.Worker worker -> printRow(RebalanceTexts.WORKERS, worker);
-            case io.meshkit.v1.RebalancePolicy policy -> printRow(RebalanceTexts.POLICIES, policy);
-            case io.meshkit.v1.RebalancePlan plan -> printRow(RebalanceTexts.PLANS, plan);
-            case io.meshkit.v1.Approval approval -> printRow(PolicyTexts.APPROVALS, approval);
-            case io.meshkit.v1.ActionPolicy policy -> printRow(PolicyTexts.POLICIES, policy);
-            case io.meshkit.v1.ConfigDocument config when config.hasText() -> printRow(Tables.CONFIG, config);
-            default -> Details.print(record, streams());
+            case Revocation revocation -> printRow(BootstrapTexts.REVOCATIONS, revocation);
+            case JoinToken token -> printRow(BootstrapTexts.tokens(() -> updatedAtMs(token.getMeta())), token);
+            case ConfigDocument config when !config.hasText() -> Details.print(record, streams());
+            default ->
+                RecordGroup.ofRecord(record)
+                        .ifPresentOrElse(
+                                group -> printRow(group.table(), record), () -> Details.print(record, streams()));
         }
     }
 
@@ -368,5 +353,22 @@ public final class MeshCommand {
 
     private <E> void printRow(Table<E> table, E record) {
         table.print(List.of(record), streams());
+    }
+
+    /** Prints the policy requirements in a mutation's result, and the next steps if it requested an approval. */
+    public static void printRequirements(MutationResult result, Streams streams) {
+        String approval = result.getApprovalId();
+        if (!approval.isEmpty()) {
+            streams.out()
+                    .println("Another person must approve it with: omnirelay mesh approvals approve " + approval
+                            + System.lineSeparator() + "Then repeat the command with --approval " + approval
+                            + " in place of --request-approval.");
+        }
+        for (PolicyRequirement requirement : result.getRequirementsList()) {
+            streams.out()
+                    .println("policy " + requirement.getPolicy() + " requires "
+                            + Visible.escapeLine(requirement.getDetail()) + ": "
+                            + (requirement.getMet() ? "given" : "missing, it would be refused"));
+        }
     }
 }

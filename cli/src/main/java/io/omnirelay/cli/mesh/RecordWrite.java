@@ -8,39 +8,25 @@ import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;
 import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.input.YamlText;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
+import io.omnirelay.cli.mesh.kinds.Verb;
 import io.omnirelay.cli.ops.imports.Difference;
 import io.omnirelay.cli.ops.imports.RecordClient;
-import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.nodes.Node;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /**
  * The commands {@code put}, {@code create} and {@code update} of a kind whose RPC stores whole records, and the options
  * that these commands add. None of them drops a setting that the user has not named.
  */
-public final class RecordWrite {
-    /** What the command does with a record that exists, or does not. */
-    public enum Verb {
-        PUT("--remove", "--remove-label"),
-        CREATE("--remove", "--remove-label", "--replace"),
-        UPDATE("--replace");
-
-        @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
-        private final List<String> lackedOptions;
-
-        Verb(String... lackedOptions) {
-            this.lackedOptions = List.of(lackedOptions);
-        }
-    }
+public final class RecordWrite extends RecordArguments {
 
     @Option(names = "--replace", description = "Also reset the settings of an existing record that are not specified.")
     boolean replace;
@@ -56,83 +42,112 @@ public final class RecordWrite {
     @Option(names = "--remove-label", paramLabel = "KEY", description = "Remove this label. Repeatable.")
     List<String> removedLabels = List.of();
 
-    private Verb verb = Verb.PUT;
+    public final RecordFields fields = new RecordFields();
 
-    /** Gives a command that has this mixin the behaviour and the options of the verb. */
-    public static void configure(CommandSpec command, Verb verb) {
-        for (CommandSpec mixin : command.mixins().values()) {
-            if (mixin.userObject() instanceof RecordWrite write) {
-                write.verb = verb;
-                verb.lackedOptions.forEach(name -> command.remove(command.findOption(name)));
-            }
-        }
+    private MutationOptions options = MutationOptions.getDefaultInstance();
+    private @Nullable Message updated;
+
+    @Override
+    void addArguments() {
+        fields.attach(command, group);
+        descriptor.verb("put").options().forEach(option -> option.addTo(command));
+        List<String> lackedOptions = isUpdate()
+                ? List.of("--replace")
+                : isCreateOnly()
+                        ? List.of("--remove", "--remove-label", "--replace")
+                        : List.of("--remove", "--remove-label");
+        lackedOptions.forEach(name -> command.remove(command.findOption(name)));
     }
 
     public boolean isUpdate() {
-        return verb == Verb.UPDATE;
+        return command.name().equals("update");
     }
 
-    /**
-     * The record to send, and the options to send it with.
-     *
-     * @param updated the record that an update changes; null for the other verbs
-     */
-    public record Prepared<B>(
-            B record, MutationOptions options, @Nullable Message updated) {}
+    /** Bindings have no {@code put}, and their {@code create} does its job. */
+    private boolean isCreateOnly() {
+        return command.name().equals("create") && group != RecordGroup.BINDINGS;
+    }
+
+    /** Returns the record that an update changes, once it is prepared; null for the other commands. */
+    public @Nullable Message updated() {
+        return updated;
+    }
+
+    private RecordAdapter adapter() {
+        return RecordAdapters.ALL.stream()
+                .filter(adapter -> adapter.kind().name().equals(group.kind()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Prepares and sends a record that needs no checks of its own. */
+    public int run(RecordName name, MutationFlags flags) {
+        try (Session session = mesh().session()) {
+            send(
+                    session,
+                    prepare(session, name.setIn(adapter().prototype().newBuilderForType()), _ -> {}, flags)
+                            .build());
+        }
+        return 0;
+    }
+
+    /** Sends the prepared record, and prints the result. */
+    public void send(Session session, Message record) {
+        Verb put = descriptor.verb("put");
+        Message.Builder request = put.request(command);
+        request.setField(group.recordField(request), record);
+        mesh().printMutation(put.method(), session.call(put.method(), request.build(), options));
+    }
 
     /**
      * Builds the record.
      *
      * @param named a record with only its name
-     * @param file a file with fields, or null; the options override it
-     * @param options sets the fields that were given as options
+     * @param ownOptions sets the fields for which the command has options of its own
      */
-    public <B extends Message.Builder> Prepared<B> prepare(
-            Session session,
-            Streams streams,
-            RecordAdapter adapter,
-            B named,
-            @Nullable String file,
-            Consumer<B> options,
-            MutationFlags flags) {
+    public <B extends Message.Builder> B prepare(
+            Session session, B named, Consumer<B> ownOptions, MutationFlags flags) {
+        RecordAdapter adapter = adapter();
         Message name = named.build();
-        Node content = file == null ? null : YamlText.parse(file, YamlText.read(file, streams.in()));
+        Consumer<Message.Builder> given = fields.read();
         Consumer<B> fill = record -> {
-            if (file != null && content != null) {
-                MessageReader.readFile(file, content, record);
-            }
-            options.accept(record);
+            given.accept(record);
+            ownOptions.accept(record);
             record.mergeFrom(name);
         };
+        options = flags.options();
         B fresh = builderOf(name);
         fill.accept(fresh);
         // A binding without an id gets one from its content.
-        if (verb == Verb.CREATE || replace || RecordKinds.nameOf(fresh.build()).isEmpty()) {
-            return new Prepared<>(fresh, flags.options(), null);
+        if (isCreateOnly() || replace || RecordKinds.nameOf(fresh.build()).isEmpty()) {
+            return fresh;
         }
         Message stored = find(session, adapter, fresh.build());
         if (stored == null) {
             // A limited credential is not told whether the record exists, and must not replace one unseen.
             flags.createsOnly = flags.ifMatch.isEmpty() && flags.requestId.isEmpty();
-            return new Prepared<>(fresh, flags.options(), null);
+            options = flags.options();
+            return fresh;
         }
         Message current = adapter.withoutServerFields(stored);
         B merged = builderOf(current);
         removedFields.forEach(path -> remove(merged, path, path));
         removedLabels.forEach(key -> remove(merged, "meta.labels." + key, key));
         fill.accept(merged);
-        if (verb == Verb.PUT) {
+        if (!isUpdate()) {
             requireNothingDropped(session, adapter, fresh.build(), merged.build(), current);
-            return new Prepared<>(fresh, flags.options(), null);
+            return fresh;
         }
-        return new Prepared<>(merged, flags.optionsIfUnchanged(RecordAdapter.meta(stored)), current);
+        options = flags.optionsIfUnchanged(RecordAdapter.meta(stored));
+        updated = current;
+        return merged;
     }
 
     private @Nullable Message find(Session session, RecordAdapter adapter, Message name) {
         try {
             return new RecordClient(session).fetch(adapter, name);
         } catch (RegistryException e) {
-            if (verb == Verb.PUT && (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.FORBIDDEN)) {
+            if (!isUpdate() && (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.FORBIDDEN)) {
                 return null;
             }
             throw e;

@@ -124,7 +124,7 @@ public final class Table<E> {
     }
 
     /** Prints a whole table. */
-    public void print(Iterable<E> rows, Streams streams) {
+    public void print(Iterable<? extends E> rows, Streams streams) {
         Printer printer = printer(streams);
         rows.forEach(printer::add);
         printer.finish();

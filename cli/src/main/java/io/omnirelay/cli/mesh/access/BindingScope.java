@@ -1,5 +1,8 @@
 package io.omnirelay.cli.mesh.access;
 
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Binding;
+import io.omnirelay.cli.common.Texts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -40,5 +43,18 @@ final class BindingScope {
 
     boolean hasAllConfigs() {
         return configs != null && configs.contains("*");
+    }
+
+    static RegistryException configPatternWithoutPrefix() {
+        return RegistryException.invalid(
+                "--config needs the start of a name before the *, such as 'shop*'",
+                "For all documents, use: omnirelay mesh access grant NAME --as reader --context-out DIR --config '*'");
+    }
+
+    void applyTo(Binding.Builder binding) {
+        Texts.replace(binding, "namespaces", namespaces);
+        Texts.replace(binding, "clusters", clusters);
+        Texts.replace(binding, "configs", configs);
+        Texts.replace(binding, "locks", locks);
     }
 }

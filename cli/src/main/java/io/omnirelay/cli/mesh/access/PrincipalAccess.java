@@ -15,7 +15,7 @@ import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.tables.AccessTexts;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Table;
@@ -62,8 +62,8 @@ final class PrincipalAccess {
             List<Binding> bindings = listBindings(session.client(), principal);
             List<AccessToken> tokens = listTokens(session.client(), principal);
             if (mesh.global().format() == Format.TABLE) {
-                print(AccessTexts.BINDINGS, bindings);
-                print(AccessTexts.TOKENS, tokens);
+                print(RecordGroup.BINDINGS.table(), bindings);
+                print(RecordGroup.TOKENS.table(), tokens);
             } else {
                 Mapping json = Mapping.of("principal", principal)
                         .with("bindings", toJsonArray(bindings))
@@ -79,8 +79,8 @@ final class PrincipalAccess {
                 records.stream().map(Json::indented).map(JsonWriter::raw).toList());
     }
 
-    private <E> void print(Table<E> table, List<E> rows) {
-        Table<E>.Printer printer = table.printer(mesh.streams());
+    private void print(Table<Message> table, List<? extends Message> rows) {
+        Table<Message>.Printer printer = table.printer(mesh.streams());
         rows.forEach(printer::add);
         printer.finish();
     }

@@ -25,6 +25,7 @@ import io.omnirelay.cli.doctor.IsolationChecks;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.TokenIssuer;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
@@ -206,7 +207,7 @@ public final class TeamCommand implements Callable<Integer> {
                                 + ": omnirelay mesh whoami --context " + ShellWord.quote(target.toString()));
                 streams.out().println(AccessTexts.describeRenewal(token));
             }
-            AccessTexts.BINDINGS.print(rights, streams);
+            RecordGroup.BINDINGS.table().print(rights, streams);
         }
         return 0;
     }
@@ -367,7 +368,7 @@ public final class TeamCommand implements Callable<Integer> {
                     "To let the team see who holds a lock, use --as reader.");
         }
         if (accessKind == AccessKind.auditor && scope.hasAllConfigs()) {
-            throw BindingFields.configPatternWithoutPrefix();
+            throw BindingScope.configPatternWithoutPrefix();
         }
         if (!isApplication() && (peerRoles != null || discoverableRoles != null)) {
             throw RegistryException.invalid(

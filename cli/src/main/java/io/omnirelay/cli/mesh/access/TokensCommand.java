@@ -1,14 +1,11 @@
 package io.omnirelay.cli.mesh.access;
 
+import com.google.protobuf.Message;
 import io.meshkit.v1.AccessServiceGrpc;
-import io.meshkit.v1.AccessToken;
-import io.meshkit.v1.GetTokenRequest;
-import io.meshkit.v1.GetTokenResponse;
 import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.IssueTokenResponse;
 import io.meshkit.v1.ListTokensRequest;
 import io.meshkit.v1.MakeTokenRenewableRequest;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.RenewTokenRequest;
 import io.meshkit.v1.RevokeTokenBatchRequest;
 import io.meshkit.v1.RevokeTokenRequest;
@@ -16,10 +13,13 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.BulkChange;
-import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordList;
 import io.omnirelay.cli.mesh.RevocationReach.Target;
 import io.omnirelay.cli.mesh.TokenIssuer;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordDescriptor;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.output.Format;
 import java.time.Duration;
@@ -36,6 +36,7 @@ import picocli.CommandLine.ParentCommand;
  * authenticate. A token identifies a principal (a user or service), whose permissions come from bindings, which grant
  * roles to principals or groups.
  */
+@Manages(RecordGroup.TOKENS)
 @Command(
         name = "tokens",
         description = "Manages the bearer tokens that the registry issues.",
@@ -50,14 +51,7 @@ public final class TokensCommand {
 
     @Command(description = "Lists tokens in order of id, without their secrets.")
     int list(
-            @Mixin ListFlags flags,
-            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Filter by principal (exact match).")
-                    @Nullable
-                    String principal,
-            @Option(names = "--batch", paramLabel = "ID", description = "Filter by batch (exact match).") @Nullable
-                    String batch,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
-                    String search,
+            @Mixin RecordList list,
             @Option(
                             names = "--expiring-within",
                             paramLabel = "TIME",
@@ -80,11 +74,7 @@ public final class TokensCommand {
                                             + " example 30d.")
                     @Nullable
                     String unusedFor) {
-        ListTokensRequest.Builder request = ListTokensRequest.newBuilder()
-                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                .setPrincipal(Texts.orEmpty(principal))
-                .setBatchId(Texts.orEmpty(batch))
-                .setSearch(Texts.orEmpty(search));
+        ListTokensRequest.Builder request = ((ListTokensRequest) list.request()).toBuilder();
         if (expiringWithin != null && expiresBefore != null) {
             throw OptionValues.conflict("--ending", "--expiring-within");
         }
@@ -106,19 +96,11 @@ public final class TokensCommand {
                     session,
                     AccessServiceGrpc.getListTokensMethod(),
                     request.build(),
-                    AccessToken.class,
-                    AccessTexts.TOKENS,
-                    flags);
+                    Message.class,
+                    RecordGroup.TOKENS.table(),
+                    list.flags);
         }
         return 0;
-    }
-
-    @Command(description = "Shows one token, without its secret.")
-    int get(@Parameters(paramLabel = "ID", description = ID_HELP) String id) {
-        return access.mesh.show(
-                AccessServiceGrpc.getGetTokenMethod(),
-                GetTokenRequest.newBuilder().setId(id).build(),
-                GetTokenResponse::getToken);
     }
 
     @Command(
@@ -236,7 +218,7 @@ public final class TokensCommand {
     @Command(name = "delete", description = "Revokes a token immediately on every node.")
     int revoke(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
-            @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
+            @Option(names = "--force", description = RecordDescriptor.FORCE_HELP) boolean force,
             @Mixin MutationFlags flags) {
         flags.confirm("revoke", id, access.mesh.streams());
         return access.mesh.revokeCredentials(
@@ -253,7 +235,7 @@ public final class TokensCommand {
     int revokeBatch(
             @Parameters(paramLabel = "BATCH", description = "The batch name that was used with issue --batch.")
                     String batch,
-            @Option(names = "--force", description = RolesCommand.FORCE_HELP) boolean force,
+            @Option(names = "--force", description = RecordDescriptor.FORCE_HELP) boolean force,
             @Mixin MutationFlags flags) {
         ListTokensRequest ofBatch =
                 ListTokensRequest.newBuilder().setBatchId(batch).build();

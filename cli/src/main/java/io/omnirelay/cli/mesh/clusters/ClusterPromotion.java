@@ -18,8 +18,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.tables.PolicyTexts;
-import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Streams.Rows;
 import java.io.PrintStream;
 import java.util.List;
@@ -74,10 +73,10 @@ record ClusterPromotion(MeshCommand mesh, Session session, MutationFlags flags) 
         mesh.print(response, () -> {
             if (mesh.global().rows() != Rows.NAMES) {
                 mesh.textOut().println("cluster " + request.getId() + ": " + MeshCommand.outcome("changed", result));
-                PolicyTexts.printRequirements(result, mesh.streams());
+                MeshCommand.printRequirements(result, mesh.streams());
             }
             if (result.getApprovalId().isEmpty()) {
-                Tables.CLUSTERS.print(clusters, mesh.streams());
+                RecordGroup.CLUSTERS.table().print(clusters, mesh.streams());
             }
         });
         if (!clusters.isEmpty()) {

@@ -7,15 +7,9 @@ import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterMutationResponse;
 import io.meshkit.v1.ClusterServiceGrpc;
-import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.CreateClusterRequest;
-import io.meshkit.v1.DeleteClusterRequest;
 import io.meshkit.v1.DemoteClusterRequest;
-import io.meshkit.v1.GetClusterRequest;
-import io.meshkit.v1.GetClusterResponse;
-import io.meshkit.v1.ListClustersRequest;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PromoteClusterRequest;
 import io.meshkit.v1.PromoteRegionRequest;
 import io.meshkit.v1.ReplicationEndpoint;
@@ -25,14 +19,12 @@ import io.omnirelay.cli.common.Masks;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.doctor.FailoverChecks;
-import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordFields;
 import io.omnirelay.cli.mesh.Removals;
-import io.omnirelay.cli.mesh.SortFlag;
-import io.omnirelay.cli.mesh.WatchFlag;
-import io.omnirelay.cli.mesh.tables.Tables;
-import io.omnirelay.cli.mesh.watch.WatchedKind;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.ops.imports.RecordClient;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +42,7 @@ import picocli.CommandLine.ParentCommand;
  * <p>{@code promote} also accepts the name of a region, a replica of the registry at another site, and then fails over
  * to it. {@code failback} reverses such a failover.
  */
+@Manages(RecordGroup.CLUSTERS)
 @Command(
         name = "clusters",
         description = "Manages the clusters of the mesh.",
@@ -78,58 +71,14 @@ public final class ClustersCommand {
         }
     }
 
-    @Command(description = "Lists clusters in order of id.")
-    int list(
-            @Mixin ListFlags flags,
-            @Mixin SortFlag sort,
-            @Mixin WatchFlag watch,
-            @Option(
-                            names = {"-l", "--selector"},
-                            paramLabel = "SELECTOR",
-                            description = "Label selector: key=value, key!=value, key, !key, separated by commas.")
-                    @Nullable
-                    String selector,
-            @Option(
-                            names = "--state",
-                            paramLabel = "STATE",
-                            split = ",",
-                            description = "Filter by state: active, passive, draining, maintenance.")
-                    @Nullable
-                    List<String> states,
-            @Option(names = "--region", paramLabel = "REGION") @Nullable String region,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
-                    String search) {
-        ListClustersRequest request = ListClustersRequest.newBuilder()
-                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                .setOrderBy(sort.orderBy)
-                .setLabelSelector(Texts.orEmpty(selector))
-                .addAllStatesValue(Texts.enumNumbers(ClusterState.getDescriptor(), states))
-                .setRegion(Texts.orEmpty(region))
-                .setSearch(Texts.orEmpty(search))
-                .build();
-        if (watch.enabled) {
-            return mesh.watch(request, WatchedKind.CLUSTERS, flags);
-        }
-        return mesh.list(ClusterServiceGrpc.getListClustersMethod(), request, Cluster.class, Tables.CLUSTERS, flags);
-    }
-
-    @Command(description = "Shows one cluster.")
-    int get(@Parameters(paramLabel = "ID", description = ID_HELP) String id) {
-        return mesh.show(
-                ClusterServiceGrpc.getGetClusterMethod(),
-                GetClusterRequest.newBuilder().setId(id).build(),
-                GetClusterResponse::getCluster);
-    }
-
     @Command(description = "Creates a cluster. Requires --region, --owner and --ticket.")
     int create(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
-            @Mixin ClusterFields fields,
-            @Mixin FailoverFields failover,
+            @Mixin RecordFields fields,
             @Mixin MutationFlags flags) {
-        CreateClusterRequest.Builder request =
-                CreateClusterRequest.newBuilder().setCluster(fields.toCluster(id, mesh.streams()));
-        failover.applyTo(request.getClusterBuilder());
+        CreateClusterRequest.Builder request = CreateClusterRequest.newBuilder()
+                .setCluster(fields.setIn(Cluster.newBuilder()).setId(id).build());
+
         return write(
                 ClusterServiceGrpc.getCreateClusterMethod(), request.build(), request.getCluster(), flags.options());
     }
@@ -140,15 +89,13 @@ public final class ClustersCommand {
                             + " Requires --ticket.")
     int update(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
-            @Mixin ClusterFields fields,
-            @Mixin FailoverFields failover,
+            @Mixin RecordFields fields,
             @Mixin Removals removals,
             @Mixin MutationFlags flags) {
-        Cluster cluster = fields.toCluster(id, mesh.streams());
+        Cluster cluster = fields.setIn(Cluster.newBuilder()).setId(id).build();
         UpdateClusterRequest.Builder request = UpdateClusterRequest.newBuilder().setCluster(cluster);
-        Masks mask = fields.updateMask(cluster)
-                .merge(failover.applyTo(request.getClusterBuilder()))
-                .merge(removals.labelPaths());
+        Masks mask = fields.updateMask(cluster).merge(removals.labelPaths());
+
         MutationOptions options = flags.options();
         if (removals.changesEndpoints(cluster.getReplicationEndpointsList())) {
             try (Session session = mesh.session()) {
@@ -159,7 +106,7 @@ public final class ClustersCommand {
                                 current.getReplicationEndpointsList(),
                                 cluster.getReplicationEndpointsList(),
                                 ReplicationEndpoint::getTransport));
-                mask.add("replication_endpoints", current);
+                mask.add("replication_endpoints");
                 options = flags.optionsIfUnchanged(current.getMeta());
             }
         }
@@ -286,16 +233,6 @@ public final class ClustersCommand {
                         .build(),
                 flags,
                 "demote",
-                id);
-    }
-
-    @Command(description = "Deletes a cluster that nothing depends on. Requires --ticket.")
-    int delete(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                ClusterServiceGrpc.getDeleteClusterMethod(),
-                DeleteClusterRequest.newBuilder().setId(id).build(),
-                flags,
-                "delete",
                 id);
     }
 }

@@ -25,7 +25,6 @@ import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.RevocationReach;
-import io.omnirelay.cli.mesh.tables.PolicyTexts;
 import io.omnirelay.cli.ops.regions.LostChanges;
 import io.omnirelay.cli.ops.regions.RegionJoining;
 import io.omnirelay.cli.ops.regions.Regions;
@@ -374,7 +373,7 @@ public final class ReplicationCommand {
         mesh.print(response, () -> {
             if (result.getDryRun() || !result.getApprovalId().isEmpty()) {
                 mesh.textOut().println("replication: " + MeshCommand.outcome("changed", result));
-                PolicyTexts.printRequirements(result, mesh.streams());
+                MeshCommand.printRequirements(result, mesh.streams());
             } else {
                 Prose.wrap(successMessage, "", mesh.textOut());
             }

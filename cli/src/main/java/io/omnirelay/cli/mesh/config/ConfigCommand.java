@@ -8,13 +8,10 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
-import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
 import io.meshkit.v1.GetConfigStatusRequest;
 import io.meshkit.v1.GetConfigVersionResponse;
 import io.meshkit.v1.ListConfigHistoryRequest;
-import io.meshkit.v1.ListConfigRequest;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PatchConfigRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
@@ -22,13 +19,11 @@ import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.input.YamlText;
-import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.SortFlag;
-import io.omnirelay.cli.mesh.WatchFlag;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.Tables;
-import io.omnirelay.cli.mesh.watch.WatchedKind;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
@@ -46,6 +41,7 @@ import picocli.CommandLine.ParentCommand;
  * applications like Kubernetes ConfigMaps. A document is either a text file or a structured JSON object. The exception
  * is {@code validate}, which checks a registry server's own configuration offline.
  */
+@Manages(RecordGroup.CONFIG)
 @Command(
         name = "config",
         description = "Manages config documents: files such as application.yml, and JSON objects.",
@@ -60,32 +56,6 @@ public final class ConfigCommand {
 
     public MeshCommand mesh() {
         return mesh;
-    }
-
-    @Command(description = "Lists documents in order of name.")
-    int list(
-            @Mixin ListFlags flags,
-            @Mixin SortFlag sort,
-            @Mixin WatchFlag watch,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the name.")
-                    @Nullable
-                    String search,
-            @Option(
-                            names = {"-l", "--selector"},
-                            paramLabel = "SELECTOR",
-                            description = "Label selector: key=value, key!=value, key, !key, separated by commas.")
-                    @Nullable
-                    String selector) {
-        ListConfigRequest request = ListConfigRequest.newBuilder()
-                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                .setOrderBy(sort.orderBy)
-                .setSearch(Texts.orEmpty(search))
-                .setLabelSelector(Texts.orEmpty(selector))
-                .build();
-        if (watch.enabled) {
-            return mesh.watch(request, WatchedKind.CONFIG, flags);
-        }
-        return mesh.list(ConfigServiceGrpc.getListConfigMethod(), request, ConfigDocument.class, Tables.CONFIG, flags);
     }
 
     @Command(
@@ -289,15 +259,5 @@ public final class ConfigCommand {
         }
         boolean json = format == null ? mesh.global().format() == Format.JSON : format.equals("json");
         return ConfigValidation.run(config, overrides == null ? List.of() : overrides, json, mesh.streams());
-    }
-
-    @Command(description = "Deletes a document.")
-    int delete(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                ConfigServiceGrpc.getDeleteConfigMethod(),
-                DeleteConfigRequest.newBuilder().setName(name).build(),
-                flags,
-                "delete",
-                name);
     }
 }

@@ -1,24 +1,17 @@
 package io.omnirelay.cli.mesh.leases;
 
 import io.meshkit.v1.CampaignRequest;
-import io.meshkit.v1.DeleteLeadershipRequest;
 import io.meshkit.v1.GetLeadershipRequest;
 import io.meshkit.v1.GetLeadershipResponse;
-import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeadershipServiceGrpc;
-import io.meshkit.v1.ListLeadershipsRequest;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.ResignRequest;
 import io.meshkit.v1.WatchLeadershipsRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.SortFlag;
-import io.omnirelay.cli.mesh.WatchFlag;
-import io.omnirelay.cli.mesh.tables.Tables;
-import io.omnirelay.cli.mesh.watch.WatchedKind;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,6 +24,7 @@ import picocli.CommandLine.ParentCommand;
  * {@code omnirelay mesh leaders}: inspects and takes part in leader elections among the user's own processes, like
  * {@code etcdctl elect}. A <em>scope</em> is the name of one election. This is unrelated to the registry's Raft leader.
  */
+@Manages(RecordGroup.LEADERS)
 @Command(
         name = "leaders",
         description = "Manages leader elections among your own processes.",
@@ -42,39 +36,6 @@ public final class LeadersCommand {
 
     @ParentCommand
     MeshCommand mesh;
-
-    @Command(description = "Lists leadership scopes in order of name.")
-    int list(
-            @Mixin ListFlags flags,
-            @Mixin SortFlag sort,
-            @Mixin WatchFlag watch,
-            @Option(
-                            names = {"-l", "--selector"},
-                            paramLabel = "SELECTOR",
-                            description = "Selector for the leader's labels: key=value, key!=value, key, !key,"
-                                    + " separated by commas.")
-                    @Nullable
-                    String selector,
-            @Option(names = "--kind", paramLabel = "KIND") @Nullable String kind,
-            @Option(names = "--leader", paramLabel = "ID", description = "Only scopes with this leader.") @Nullable
-                    String leader,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the scope.")
-                    @Nullable
-                    String search) {
-        ListLeadershipsRequest request = ListLeadershipsRequest.newBuilder()
-                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                .setOrderBy(sort.orderBy)
-                .setLabelSelector(Texts.orEmpty(selector))
-                .setKind(Texts.orEmpty(kind))
-                .setLeaderId(Texts.orEmpty(leader))
-                .setSearch(Texts.orEmpty(search))
-                .build();
-        if (watch.enabled) {
-            return mesh.watch(request, WatchedKind.LEADERSHIPS, flags);
-        }
-        return mesh.list(
-                LeadershipServiceGrpc.getListLeadershipsMethod(), request, Leadership.class, Tables.LEADERSHIPS, flags);
-    }
 
     @Command(
             name = "get",
@@ -88,9 +49,7 @@ public final class LeadersCommand {
                     boolean watch) {
         if (watch) {
             return mesh.watch(
-                    WatchLeadershipsRequest.newBuilder().setScope(scope).build(),
-                    WatchedKind.LEADERSHIPS,
-                    new ListFlags());
+                    WatchLeadershipsRequest.newBuilder().setScope(scope).build(), RecordGroup.LEADERS);
         }
         return mesh.show(
                 LeadershipServiceGrpc.getGetLeadershipMethod(),
@@ -180,20 +139,10 @@ public final class LeadersCommand {
                             || (lease != 0 && response.getResult().getChanged())) {
                         mesh.streams()
                                 .err()
-                                .println(
-                                        "If " + candidate
-                                                + " was leading and is still running, this is a forced release: it may go on acting as the leader for up to its TTL.");
+                                .println("If " + candidate
+                                        + " was leading and is still running, this is a forced release: it may"
+                                        + " go on acting as the leader for up to its TTL.");
                     }
                 });
-    }
-
-    @Command(description = "Deletes a scope that has no leader.")
-    int delete(@Parameters(paramLabel = "SCOPE", description = SCOPE_HELP) String scope, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                LeadershipServiceGrpc.getDeleteLeadershipMethod(),
-                DeleteLeadershipRequest.newBuilder().setScope(scope).build(),
-                flags,
-                "delete",
-                scope);
     }
 }

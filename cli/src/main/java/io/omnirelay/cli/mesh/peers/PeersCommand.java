@@ -2,28 +2,17 @@ package io.omnirelay.cli.mesh.peers;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
-import io.meshkit.v1.CordonPeerRequest;
-import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.DrainPeerRequest;
-import io.meshkit.v1.GetPeerRequest;
-import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.LabelPeerRequest;
-import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListPeersResponse;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Peer;
-import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
-import io.meshkit.v1.PeerStatus;
-import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.ResumePeerRequest;
-import io.meshkit.v1.UncordonPeerRequest;
-import io.meshkit.v1.UnquarantinePeerRequest;
 import io.meshkit.v1.UpdatePeerRequest;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Interrupt;
@@ -33,14 +22,13 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.BulkChange;
-import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordFields;
+import io.omnirelay.cli.mesh.RecordList;
 import io.omnirelay.cli.mesh.Removals;
-import io.omnirelay.cli.mesh.SortFlag;
-import io.omnirelay.cli.mesh.WatchFlag;
-import io.omnirelay.cli.mesh.tables.Tables;
-import io.omnirelay.cli.mesh.watch.WatchedKind;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.ops.drain.FleetDrain;
 import io.omnirelay.cli.ops.drain.FleetResume;
 import io.omnirelay.cli.ops.drain.PeerDrain;
@@ -63,6 +51,7 @@ import picocli.CommandLine.ParentCommand;
  * <p>Besides registering and listing peers, the command takes them out of service: a cordoned peer keeps its shards but
  * gets no new ones, draining moves its shards to other peers, and a quarantine removes its shards at once.
  */
+@Manages(RecordGroup.PEERS)
 @Command(
         name = "peers",
         description = "Manages peers: the registered instances of your services.",
@@ -78,67 +67,15 @@ public final class PeersCommand {
 
     @Command(description = "Lists peers in order of id.")
     int list(
-            @Mixin ListFlags flags,
-            @Mixin SortFlag sort,
-            @Mixin WatchFlag watch,
-            @Option(
-                            names = {"-l", "--selector"},
-                            paramLabel = "SELECTOR",
-                            description = "Label selector: key=value, key!=value, key, !key, key in (a,b),"
-                                    + " separated by commas.")
-                    @Nullable
-                    String selector,
-            @Option(
-                            names = "--state",
-                            paramLabel = "STATE",
-                            split = ",",
-                            description = "Filter by state: active, cordoned, draining, drained.")
-                    @Nullable
-                    List<String> states,
-            @Option(
-                            names = "--status",
-                            paramLabel = "STATUS",
-                            split = ",",
-                            description = "Filter by status: alive, suspect, left.")
-                    @Nullable
-                    List<String> statuses,
-            @Option(names = "--role", paramLabel = "ROLE") @Nullable String role,
-            @Option(names = "--cluster", paramLabel = "ID") @Nullable String cluster,
-            @Option(names = "--region", paramLabel = "REGION") @Nullable String region,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
-                    String search,
+            @Mixin RecordList list,
             @Option(
                             names = "--leases",
                             description = "Also show the remaining time of each lease, as tracked by the leader.")
                     boolean showLeases) {
-        ListPeersRequest request = ListPeersRequest.newBuilder()
-                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                .setOrderBy(sort.orderBy)
-                .setLabelSelector(Texts.orEmpty(selector))
-                .addAllAdminStatesValue(Texts.enumNumbers(PeerAdminState.getDescriptor(), states))
-                .addAllStatusesValue(Texts.enumNumbers(PeerStatus.getDescriptor(), statuses))
-                .setRole(Texts.orEmpty(role))
-                .setClusterId(Texts.orEmpty(cluster))
-                .setRegion(Texts.orEmpty(region))
-                .setSearch(Texts.orEmpty(search))
-                .build();
-        if (watch.enabled && showLeases) {
+        if (list.watch.enabled && showLeases) {
             throw OptionValues.conflict("--leases", "--watch");
         }
-        if (watch.enabled) {
-            return mesh.watch(request, WatchedKind.PEERS, flags);
-        }
-        return showLeases
-                ? PeerLeases.list(mesh, request, flags)
-                : mesh.list(PeerServiceGrpc.getListPeersMethod(), request, Peer.class, Tables.PEERS, flags);
-    }
-
-    @Command(description = "Shows one peer.")
-    int get(@Parameters(paramLabel = "ID", description = ID_HELP) String id) {
-        return mesh.show(
-                PeerServiceGrpc.getGetPeerMethod(),
-                GetPeerRequest.newBuilder().setId(id).build(),
-                GetPeerResponse::getPeer);
+        return showLeases ? PeerLeases.list(mesh, (ListPeersRequest) list.request(), list.flags) : list.run();
     }
 
     @Command(
@@ -149,7 +86,7 @@ public final class PeersCommand {
             })
     int register(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
-            @Mixin PeerFields fields,
+            @Mixin RecordFields fields,
             @Option(
                             names = "--lease-ttl",
                             paramLabel = "DURATION",
@@ -163,8 +100,8 @@ public final class PeersCommand {
                                     + " restarted at a new address.")
                     boolean replace,
             @Mixin MutationFlags flags) {
-        RegisterPeerRequest.Builder request =
-                RegisterPeerRequest.newBuilder().setPeer(fields.toPeer(id, mesh.streams()));
+        RegisterPeerRequest.Builder request = RegisterPeerRequest.newBuilder()
+                .setPeer(fields.setIn(Peer.newBuilder()).setId(id).build());
         if (leaseTtl != null) {
             request.setLeaseTtl(Texts.duration("--lease-ttl", leaseTtl));
         }
@@ -176,10 +113,10 @@ public final class PeersCommand {
                     "Changes the specified fields of a peer, and keeps the others. Labels and endpoints are merged.")
     int update(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
-            @Mixin PeerFields fields,
+            @Mixin RecordFields fields,
             @Mixin Removals removals,
             @Mixin MutationFlags flags) {
-        Peer peer = fields.toPeer(id, mesh.streams());
+        Peer peer = fields.setIn(Peer.newBuilder()).setId(id).build();
         Masks mask = fields.updateMask(peer).merge(removals.labelPaths());
         UpdatePeerRequest.Builder request = UpdatePeerRequest.newBuilder().setPeer(peer);
         try (Session session = mesh.session()) {
@@ -190,7 +127,7 @@ public final class PeersCommand {
                         .clearEndpoints()
                         .addAllEndpoints(removals.mergeEndpoints(
                                 current.getEndpointsList(), peer.getEndpointsList(), PeerEndpoint::getTransport));
-                mask.add("endpoints", current);
+                mask.add("endpoints");
                 options = flags.optionsIfUnchanged(current.getMeta());
             }
             var method = PeerServiceGrpc.getUpdatePeerMethod();
@@ -223,22 +160,6 @@ public final class PeersCommand {
         return mesh.mutate(
                 PeerServiceGrpc.getLabelPeerMethod(),
                 request.addAllRemove(labelsToRemove).build(),
-                flags);
-    }
-
-    @Command(description = "Stops sending calls and new shards to a peer. Unlike drain, it leaves the peer its shards.")
-    int cordon(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                PeerServiceGrpc.getCordonPeerMethod(),
-                CordonPeerRequest.newBuilder().setId(id).build(),
-                flags);
-    }
-
-    @Command(description = "Lets a cordoned peer take new work again.")
-    int uncordon(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                PeerServiceGrpc.getUncordonPeerMethod(),
-                UncordonPeerRequest.newBuilder().setId(id).build(),
                 flags);
     }
 
@@ -307,7 +228,7 @@ public final class PeersCommand {
     private void print(List<Peer> peers) {
         mesh.print(
                 ListPeersResponse.newBuilder().addAllPeers(peers).build(),
-                () -> Tables.PEERS.print(peers, mesh.streams()));
+                () -> RecordGroup.PEERS.table().print(peers, mesh.streams()));
     }
 
     private int drain(String id, boolean noWait, MutationFlags flags) {
@@ -347,7 +268,8 @@ public final class PeersCommand {
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
                             description =
-                                    "Resume the peers that a drain with this selector took out of service. Quarantined peers are skipped.")
+                                    "Resume the peers that a drain with this selector took out of service. Quarantined"
+                                            + " peers are skipped.")
                     @Nullable
                     String selector,
             @Option(
@@ -373,47 +295,5 @@ public final class PeersCommand {
             }
         }
         return 0;
-    }
-
-    @Command(description = "Takes a peer out of service immediately, until it is unquarantined.")
-    int quarantine(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                PeerServiceGrpc.getQuarantinePeerMethod(),
-                QuarantinePeerRequest.newBuilder().setId(id).build(),
-                flags,
-                "quarantine",
-                id);
-    }
-
-    @Command(description = "Returns a quarantined peer to service.")
-    int unquarantine(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                PeerServiceGrpc.getUnquarantinePeerMethod(),
-                UnquarantinePeerRequest.newBuilder().setId(id).build(),
-                flags);
-    }
-
-    @Command(description = "Marks a peer as left: revokes its lease, but keeps its record.")
-    int leave(
-            @Parameters(paramLabel = "ID", description = ID_HELP) String id,
-            @Option(names = "--lease", paramLabel = "ID", description = "Apply only if this is the peer's lease.")
-                    long lease,
-            @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                PeerServiceGrpc.getLeavePeerMethod(),
-                LeavePeerRequest.newBuilder().setId(id).setLeaseId(lease).build(),
-                flags,
-                "leave",
-                id);
-    }
-
-    @Command(name = "delete", description = "Removes a peer from the registry.")
-    int deregister(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                PeerServiceGrpc.getDeregisterPeerMethod(),
-                DeregisterPeerRequest.newBuilder().setId(id).build(),
-                flags,
-                "deregister",
-                id);
     }
 }

@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.peers;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Peer;
 import io.omnirelay.agent.supervise.EventLog;
 import io.omnirelay.agent.supervise.LocalService;
 import io.omnirelay.agent.supervise.ServiceRun;
@@ -10,6 +11,8 @@ import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.RecordFields;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -49,7 +52,7 @@ public final class RunCommand implements Callable<Integer> {
     String id = "";
 
     @Mixin
-    PeerFields fields;
+    RecordFields fields = new RecordFields(RecordGroup.PEERS);
 
     @Mixin
     CheckFlags checks;
@@ -91,7 +94,7 @@ public final class RunCommand implements Callable<Integer> {
     private LocalService buildService() {
         try {
             return LocalService.of(
-                    fields.toPeer(id, mesh.streams()),
+                    fields.setIn(Peer.newBuilder()).setId(id).build(),
                     OptionValues.duration("--lease-ttl", leaseTtl),
                     checks.checks(),
                     checks.timing());

@@ -21,9 +21,10 @@ import io.meshkit.v1.Shard;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.common.CallerRights;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
+import io.omnirelay.cli.mesh.kinds.Verb;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -94,24 +95,19 @@ public final class NameLookup {
                         .filter(role -> !role.isEmpty());
     }
 
+    @SuppressWarnings("unchecked") // The records of a list are messages.
     private Stream<Message> firstPage(RecordGroup group, String namespace, String search) {
-        var method = group.listMethod();
-        return rights.mayCall(method, RecordKinds.ofName(group.kind()))
-                ? firstPage(method, namespace, search)
-                : Stream.empty();
-    }
-
-    @SuppressWarnings("unchecked") // The request is built from the method's own prototype.
-    private <Q extends Message> Stream<Message> firstPage(
-            MethodDescriptor<Q, ? extends Message> method, String namespace, String search) {
-        Q prototype = ((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller()).getMessagePrototype();
-        Message.Builder request = Objects.requireNonNull(prototype).newBuilderForType();
+        Verb list = group.descriptor().verb("list");
+        if (!rights.mayCall(list.method(), RecordKinds.ofName(group.kind()))) {
+            return Stream.empty();
+        }
+        Message.Builder request = list.newRequest();
         setIfPresent(request, "read", READ);
         setIfPresent(
                 request, "page", PageRequest.newBuilder().setSize(PAGE_SIZE).build());
         setIfPresent(request, "namespace", namespace);
         setIfPresent(request, "search", search);
-        Message response = call(method, (Q) request.build());
+        Message response = call(list.method(), request.build());
         return ((List<Message>) ListResponses.records(response)).stream();
     }
 

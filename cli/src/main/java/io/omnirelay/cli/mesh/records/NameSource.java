@@ -1,6 +1,7 @@
 package io.omnirelay.cli.mesh.records;
 
 import io.meshkit.api.NameSuggester;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,8 +36,9 @@ public record NameSource(@Nullable RecordGroup group, String namespace) {
             return Optional.empty();
         }
         return RecordGroup.of(command.parent().userObject().getClass())
-                .filter(group -> group.labels().getLast().equals(label))
-                .map(group -> new NameSource(group, group.labels().size() == 1 ? "" : firstArgument(command)));
+                .filter(group -> group.descriptor().keys().getLast().label().equals(label))
+                .map(group ->
+                        new NameSource(group, group.descriptor().keys().size() == 1 ? "" : firstArgument(command)));
     }
 
     private static String firstArgument(CommandSpec command) {

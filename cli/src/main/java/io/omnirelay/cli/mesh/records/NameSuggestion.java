@@ -26,7 +26,7 @@ public final class NameSuggestion {
     public static ErrorDetail addTo(RegistryException error, CommandSpec command, Streams streams) {
         ErrorDetail detail = error.detail();
         Optional<MeshCommand> mesh =
-                error.code() == ErrorCode.NOT_FOUND ? RecordGroup.meshAbove(command) : Optional.empty();
+                error.code() == ErrorCode.NOT_FOUND ? MeshCommand.above(command) : Optional.empty();
         if (mesh.isEmpty()) {
             return detail;
         }

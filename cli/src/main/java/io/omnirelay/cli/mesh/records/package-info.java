@@ -1,7 +1,4 @@
-/**
- * What the commands for all kinds of record share: the table of their groups, the verbs {@code watch} and {@code
- * history}, and the lookup of names for completion and suggestions.
- */
+/** The commands that all kinds of record share, and the lookup of names for completion and suggestions. */
 @NullMarked
 package io.omnirelay.cli.mesh.records;
 

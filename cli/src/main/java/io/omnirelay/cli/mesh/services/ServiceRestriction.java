@@ -6,6 +6,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Service;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.tables.ServiceTexts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -22,7 +23,7 @@ public final class ServiceRestriction {
     @Option(names = "--any-role", description = "Confirm that peers of every role may join.")
     boolean anyRole;
 
-    @Option(names = "--cluster", paramLabel = "ID", description = ServiceFields.CLUSTER_HELP)
+    @Option(names = "--cluster", paramLabel = "ID", description = ServiceTexts.CLUSTER_HELP)
     @Nullable
     List<String> clusters;
 
@@ -42,7 +43,7 @@ public final class ServiceRestriction {
         Service.Builder service = currentService.toBuilder();
         // Keep the current roles unless an option replaces them. A service without a role or selector implicitly
         // selects the role that equals its name; that role is set explicitly here, or adding a selector would drop it.
-        ServiceFields.selectRoles(
+        selectRoles(
                 service,
                 roles == null && !anyRole ? ServiceRules.roles(currentService) : Texts.orEmpty(roles),
                 anyRole || (roles == null && currentService.getAnyRole()));
@@ -62,5 +63,17 @@ public final class ServiceRestriction {
         return options.getIfMatch().isEmpty()
                 ? options.toBuilder().setIfMatch(etag).build()
                 : options;
+    }
+
+    /**
+     * Sets the roles. A single role uses the field {@code role}, which servers that are not yet upgraded also support.
+     */
+    static void selectRoles(Service.Builder service, List<String> roles, boolean anyRole) {
+        service.clearRole().clearRoles().setAnyRole(anyRole);
+        if (roles.size() == 1) {
+            service.setRole(roles.getFirst());
+        } else {
+            service.addAllRoles(roles);
+        }
     }
 }

@@ -3,27 +3,26 @@ package io.omnirelay.cli.mesh.services;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
-import io.meshkit.v1.DeleteServiceRequest;
 import io.meshkit.v1.DiscoveryServiceGrpc;
 import io.meshkit.v1.GetServiceRequest;
 import io.meshkit.v1.GetServiceResponse;
 import io.meshkit.v1.GetServiceStatusRequest;
 import io.meshkit.v1.GetServiceStatusResponse;
 import io.meshkit.v1.ListServicesRequest;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.Service;
-import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordList;
 import io.omnirelay.cli.mesh.RecordWrite;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.ServiceTexts;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
@@ -44,6 +43,7 @@ import picocli.CommandLine.ParentCommand;
  * Every peer role is implicitly a service of the same name; an optional service record adds selection and routing
  * rules. The command also generates bootstrap files for xDS clients.
  */
+@Manages(RecordGroup.SERVICES)
 @Command(
         name = "services",
         description = "Manages services: the names that xDS and DNS resolve to peers.",
@@ -134,35 +134,21 @@ public final class ServicesCommand {
             description = "Lists the services in order of name, including peer roles that have no service record.",
             footer = {"", "For scripts, -o json, yaml and name list only the records; services status has all services."
             })
-    int list(
-            @Mixin ListFlags flags,
-            @Option(
-                            names = {"-l", "--selector"},
-                            paramLabel = "SELECTOR",
-                            description = "Selector for the labels of the services themselves.")
-                    @Nullable
-                    String selector,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the name.")
-                    @Nullable
-                    String search) {
+    int list(@Mixin RecordList list) {
         var method = DiscoveryServiceGrpc.getListServicesMethod();
-        ListServicesRequest request = ListServicesRequest.newBuilder()
-                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                .setLabelSelector(Texts.orEmpty(selector))
-                .setSearch(Texts.orEmpty(search))
-                .build();
+        ListServicesRequest request = (ListServicesRequest) list.request();
         // Implicit services appear only in the plain table. They have no labels, so a selector excludes them too.
-        if (selector != null
+        if (!request.getLabelSelector().isEmpty()
                 || mesh.global().format() != Format.TABLE
                 || mesh.global().rows() == Streams.Rows.NAMES) {
-            return mesh.list(method, request, Service.class, ServiceTexts.SERVICES, flags);
+            return list.run();
         }
         try (Session session = mesh.session()) {
             Map<String, Service> services = new TreeMap<>();
             if (session.rights().mayCall(method)) {
                 session.visible()
                         .list(method, request, Service.class)
-                        .limit(flags.limit)
+                        .limit(list.flags.limit)
                         .forEach(service -> services.put(service.getName(), service));
             }
             String searchText = request.getSearch().toLowerCase(Locale.ROOT);
@@ -170,8 +156,9 @@ public final class ServicesCommand {
                     .filter(service ->
                             service.getName().toLowerCase(Locale.ROOT).contains(searchText))
                     .forEach(service -> services.putIfAbsent(service.getName(), withRole(service)));
-            ServiceTexts.SERVICES.print(
-                    services.values().stream().limit(flags.limit).toList(), mesh.streams());
+            RecordGroup.SERVICES
+                    .table()
+                    .print(services.values().stream().limit(list.flags.limit).toList(), mesh.streams());
         }
         return 0;
     }
@@ -256,41 +243,46 @@ public final class ServicesCommand {
     }
 
     @Command(
-            description =
-                    "Creates or replaces a service. It refuses to reset settings that are not specified, unless --replace is set.")
+            description = "Creates or replaces a service. It refuses to reset settings that are not specified, unless"
+                    + " --replace is set.")
     int put(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-            @Mixin ServiceFields fields,
+            @Option(
+                            names = "--role",
+                            paramLabel = "ROLE",
+                            description =
+                                    "Select peers by this role. Repeatable with --selector. Default without --selector:"
+                                            + " NAME.")
+                    @Nullable
+                    List<String> roles,
+            @Option(
+                            names = "--any-role",
+                            description =
+                                    "Let --selector match peers of every role. Whoever may register a peer can then"
+                                            + " join.")
+                    boolean anyRole,
             @Mixin RecordWrite write,
             @Mixin MutationFlags flags) {
         try (Session session = mesh.session()) {
-            var prepared = write.prepare(
+            Service.Builder service = write.prepare(
                     session,
-                    mesh.streams(),
-                    RecordAdapters.SERVICE,
                     Service.newBuilder().setName(name),
-                    fields.file,
-                    fields::applyTo,
+                    record -> {
+                        if (roles != null || anyRole) {
+                            ServiceRestriction.selectRoles(record, Texts.orEmpty(roles), anyRole);
+                        }
+                    },
                     flags);
-
             // A service without a selector has the role of its name, and must keep it when it gets a selector.
-            if (prepared.updated() instanceof Service before
+            if (write.updated() instanceof Service before
                     && !ServiceRules.isOpen(before)
-                    && ServiceRules.isOpen(prepared.record().build())) {
-                ServiceFields.selectRoles(prepared.record(), ServiceRules.roles(before), false);
+                    && ServiceRules.isOpen(service.build())) {
+                ServiceRestriction.selectRoles(service, ServiceRules.roles(before), false);
             }
-            var method = DiscoveryServiceGrpc.getPutServiceMethod();
-            mesh.printMutation(
-                    method,
-                    session.call(
-                            method,
-                            PutServiceRequest.newBuilder()
-                                    .setService(prepared.record())
-                                    .build(),
-                            prepared.options()));
+            write.send(session, service.build());
             // Warn if DNS or xDS cannot resolve a service with this name.
             ServiceRules.nameWarning(name).ifPresent(mesh.streams()::note);
-            if (ServiceRules.isOpen(prepared.record().build())) {
+            if (ServiceRules.isOpen(service.build())) {
                 mesh.streams()
                         .note("a peer of any role can join this service if its labels match; limit that with --role");
             }
@@ -314,16 +306,6 @@ public final class ServicesCommand {
                     method, session.call(method, request, ServiceRestriction.ifUnchanged(flags, current.getEtag())));
         }
         return 0;
-    }
-
-    @Command(description = "Deletes a service record; a peer role of the same name takes its place.")
-    int delete(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                DiscoveryServiceGrpc.getDeleteServiceMethod(),
-                DeleteServiceRequest.newBuilder().setName(name).build(),
-                flags,
-                "delete",
-                name);
     }
 
     static final class ClientLocality {

@@ -7,10 +7,8 @@ import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.CancelRebalancePlanRequest;
 import io.meshkit.v1.CreateRebalancePlanRequest;
 import io.meshkit.v1.GetRebalancePlanRequest;
-import io.meshkit.v1.ListRebalancePlansRequest;
 import io.meshkit.v1.ListRebalanceStatusRequest;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PauseRebalancePlanRequest;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
@@ -21,8 +19,9 @@ import io.meshkit.v1.ResumeRebalancePlanRequest;
 import io.meshkit.v1.RollbackRebalancePlanRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.RebalanceTexts;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
@@ -42,6 +41,7 @@ import picocli.CommandLine.ParentCommand;
  * and manages rebalance plans. A plan is a list of shard moves, which the registry executes once the plan is approved.
  * It is "open" until it has finished. Here a "node" is a service instance that owns shards, not a registry server.
  */
+@Manages(RecordGroup.PLANS)
 @Command(
         name = "rebalance",
         description = "Shows how evenly shards are distributed, and manages rebalance plans.",
@@ -259,33 +259,6 @@ public final class RebalanceCommand {
         return PlanWatch.run(shards.mesh, id);
     }
 
-    @Command(description = "Lists open plans and the most recent finished ones.")
-    int list(
-            @Mixin ListFlags flags,
-            @Option(
-                            names = {"-n", "--namespace"},
-                            paramLabel = "NAMESPACE")
-                    @Nullable
-                    String namespace,
-            @Option(
-                            names = "--state",
-                            paramLabel = "STATE",
-                            split = ",",
-                            description = "Filter by state: pending, executing, paused, completed, failed, cancelled.")
-                    @Nullable
-                    List<String> states) {
-        return shards.mesh.list(
-                RebalanceServiceGrpc.getListRebalancePlansMethod(),
-                ListRebalancePlansRequest.newBuilder()
-                        .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                        .setNamespace(Texts.orEmpty(namespace))
-                        .addAllStatesValue(Texts.enumNumbers(RebalancePlanState.getDescriptor(), states))
-                        .build(),
-                RebalancePlan.class,
-                RebalanceTexts.PLANS,
-                flags);
-    }
-
     @Command(
             name = "get",
             description = "Shows a plan: its moves with their reasons, and what each node has before and after.")
@@ -301,7 +274,7 @@ public final class RebalanceCommand {
                 RebalanceServiceGrpc.getGetRebalancePlanMethod(),
                 GetRebalancePlanRequest.newBuilder().setId(id).build(),
                 response -> {
-                    RebalanceTexts.PLANS.print(List.of(response.getRebalancePlan()), streams);
+                    RecordGroup.PLANS.table().print(List.of(response.getRebalancePlan()), streams);
                     if (streams.rows() != Rows.NAMES) {
                         streams.out().println();
                         RebalanceTexts.print(response.getRebalancePlan(), streams);

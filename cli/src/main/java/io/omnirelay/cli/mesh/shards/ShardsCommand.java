@@ -4,10 +4,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.DeleteShardRequest;
 import io.meshkit.v1.DiffShardsRequest;
-import io.meshkit.v1.GetShardRequest;
-import io.meshkit.v1.GetShardResponse;
 import io.meshkit.v1.ListShardHistoryRequest;
-import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
@@ -18,8 +15,6 @@ import io.meshkit.v1.ShardHistory;
 import io.meshkit.v1.ShardServiceGrpc;
 import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.SimulateShardsRequest;
-import io.meshkit.v1.UpsertShardRequest;
-import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
@@ -27,15 +22,11 @@ import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.RecordWrite;
-import io.omnirelay.cli.mesh.SortFlag;
-import io.omnirelay.cli.mesh.WatchFlag;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.Tables;
-import io.omnirelay.cli.mesh.watch.WatchedKind;
 import io.omnirelay.cli.output.Names;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,6 +42,7 @@ import picocli.CommandLine.ParentCommand;
  *
  * <p>Most subcommands build a request, which {@link MeshCommand} sends and whose response it prints.
  */
+@Manages(RecordGroup.SHARDS)
 @Command(
         name = "shards",
         description = "Manages shards and their assignment to peers.",
@@ -84,73 +76,6 @@ public final class ShardsCommand {
                 paramLabel = "N",
                 description = "Fail unless this is the shard's current owner epoch.")
         long expectedEpoch;
-    }
-
-    @Command(description = "Lists shards in order of namespace and id.")
-    int list(
-            @Mixin ListFlags flags,
-            @Mixin SortFlag sort,
-            @Mixin WatchFlag watch,
-            @Option(
-                            names = {"-n", "--namespace"},
-                            paramLabel = "NAMESPACE")
-                    @Nullable
-                    String namespace,
-            @Option(
-                            names = "--owner",
-                            paramLabel = "PEER",
-                            description = "Filter by owner: the peer that a shard is assigned to.")
-                    @Nullable
-                    String owner,
-            @Option(
-                            names = "--holder",
-                            paramLabel = "PEER",
-                            description = "Filter by holder: the node that is working on a shard.")
-                    @Nullable
-                    String holder,
-            @Option(
-                            names = "--status",
-                            paramLabel = "STATUS",
-                            split = ",",
-                            description = "Filter by status: active, draining, paused, disabled.")
-                    @Nullable
-                    List<String> statuses,
-            @Option(
-                            names = {"-l", "--selector"},
-                            paramLabel = "SELECTOR",
-                            description = "Label selector: key=value, key!=value, key, !key, separated by commas.")
-                    @Nullable
-                    String selector,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
-                    String search) {
-        ListShardsRequest request = ListShardsRequest.newBuilder()
-                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                .setOrderBy(sort.orderBy)
-                .setNamespace(Texts.orEmpty(namespace))
-                .setOwnerNodeId(Texts.orEmpty(owner))
-                .setHolderNodeId(Texts.orEmpty(holder))
-                .addAllStatusesValue(Texts.enumNumbers(ShardStatus.getDescriptor(), statuses))
-                .setLabelSelector(Texts.orEmpty(selector))
-                .setSearch(Texts.orEmpty(search))
-                .build();
-        if (watch.enabled) {
-            if (holder != null) {
-                throw OptionValues.conflict("--holder", "--watch");
-            }
-            return mesh.watch(request, WatchedKind.SHARDS, flags);
-        }
-        return mesh.list(ShardServiceGrpc.getListShardsMethod(), request, Shard.class, Tables.SHARDS, flags);
-    }
-
-    @Command(description = "Shows one shard.")
-    int get(@Mixin ShardId id) {
-        return mesh.show(
-                ShardServiceGrpc.getGetShardMethod(),
-                GetShardRequest.newBuilder()
-                        .setNamespace(id.namespace)
-                        .setShardId(id.shard)
-                        .build(),
-                GetShardResponse::getShard);
     }
 
     @Command(description = "Lists changes to shards between two revisions, oldest first.")
@@ -277,71 +202,6 @@ public final class ShardsCommand {
                             .println((dryRun ? "would create " : "created ") + created.size() + " of " + count
                                     + " shards in " + namespace
                                     + (created.size() < count ? "; the others already exist" : "")));
-        }
-        return 0;
-    }
-
-    @Command(
-            name = "put",
-            description =
-                    "Creates or replaces a shard. It refuses to reset settings that are not specified, unless --replace"
-                            + " is set.")
-    int upsert(
-            @Mixin ShardId id,
-            @Option(
-                            names = {"-f", "--file"},
-                            paramLabel = "FILE",
-                            description = "Read the fields from a YAML or JSON file.")
-                    @Nullable
-                    String file,
-            @Option(
-                            names = "--strategy",
-                            paramLabel = "ID",
-                            description = "Placement strategy, such as rendezvous, ring or locality.")
-                    @Nullable
-                    String strategy,
-            @Option(names = "--owner", paramLabel = "PEER") @Nullable String owner,
-            @Option(names = "--leader", paramLabel = "PEER") @Nullable String leader,
-            @Option(names = "--capacity", paramLabel = "NUMBER") @Nullable Double capacity,
-            @Option(
-                            names = "--status",
-                            paramLabel = "STATUS",
-                            description = "New status: active, draining, paused, disabled.")
-                    @Nullable
-                    String status,
-            @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Repeatable.") @Nullable
-                    Map<String, String> labels,
-            @Mixin EpochFlag epoch,
-            @Mixin RecordWrite write,
-            @Mixin MutationFlags flags) {
-        try (Session session = mesh.session()) {
-            var prepared = write.prepare(
-                    session,
-                    mesh.streams(),
-                    RecordAdapters.SHARD,
-                    Shard.newBuilder().setNamespace(id.namespace).setShardId(id.shard),
-                    file,
-                    shard -> {
-                        Optional.ofNullable(strategy).ifPresent(shard::setStrategyId);
-                        Optional.ofNullable(owner).ifPresent(shard::setOwnerNodeId);
-                        Optional.ofNullable(leader).ifPresent(shard::setLeaderId);
-                        Optional.ofNullable(capacity).ifPresent(shard::setCapacityHint);
-                        Optional.ofNullable(status).ifPresent(text -> shard.setStatusValue(parseStatus(text)));
-                        Optional.ofNullable(labels)
-                                .ifPresent(given -> shard.getMetaBuilder().putAllLabels(given));
-                    },
-                    flags);
-
-            var method = ShardServiceGrpc.getUpsertShardMethod();
-            mesh.printMutation(
-                    method,
-                    session.call(
-                            method,
-                            UpsertShardRequest.newBuilder()
-                                    .setShard(prepared.record())
-                                    .setExpectedOwnerEpoch(epoch.expectedEpoch)
-                                    .build(),
-                            prepared.options()));
         }
         return 0;
     }

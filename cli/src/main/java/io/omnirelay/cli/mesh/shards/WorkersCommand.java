@@ -2,25 +2,19 @@ package io.omnirelay.cli.mesh.shards;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ClaimShardsRequest;
-import io.meshkit.v1.GetWorkerRequest;
-import io.meshkit.v1.GetWorkerResponse;
-import io.meshkit.v1.ListWorkersRequest;
 import io.meshkit.v1.OwnershipServiceGrpc;
-import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.RegisterWorkerRequest;
 import io.meshkit.v1.ReleaseShardsRequest;
-import io.meshkit.v1.RemoveWorkerRequest;
-import io.meshkit.v1.RetireWorkerRequest;
 import io.meshkit.v1.ShardClaim;
 import io.meshkit.v1.ShardClaimOutcome;
 import io.meshkit.v1.ShardClaimsResponse;
 import io.meshkit.v1.Worker;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.tables.RebalanceTexts;
+import io.omnirelay.cli.mesh.kinds.Manages;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Table;
@@ -40,6 +34,7 @@ import picocli.CommandLine.ParentCommand;
  *
  * <p>A shard's epoch increases whenever its owner changes or a worker stops holding it, and serves as a fencing token.
  */
+@Manages(RecordGroup.WORKERS)
 @Command(
         name = "workers",
         description = {
@@ -70,10 +65,6 @@ public final class WorkersCommand {
 
         @Parameters(index = "1", paramLabel = "NODE", description = "The id of the worker's peer.")
         String node;
-
-        String name() {
-            return namespace + "/" + node;
-        }
     }
 
     /** The {@code --lease} option, which makes a change conditional on the worker's current lease. */
@@ -100,42 +91,6 @@ public final class WorkersCommand {
                             .build())
                     .toList();
         }
-    }
-
-    @Command(description = "Lists workers in order of namespace and node.")
-    int list(
-            @Mixin ListFlags flags,
-            @Option(
-                            names = {"-n", "--namespace"},
-                            paramLabel = "NAMESPACE")
-                    @Nullable
-                    String namespace,
-            @Option(names = "--node-id", paramLabel = "PEER") @Nullable String peer,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the node id.")
-                    @Nullable
-                    String search) {
-        return mesh.list(
-                OwnershipServiceGrpc.getListWorkersMethod(),
-                ListWorkersRequest.newBuilder()
-                        .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                        .setNamespace(Texts.orEmpty(namespace))
-                        .setNodeId(Texts.orEmpty(peer))
-                        .setSearch(Texts.orEmpty(search))
-                        .build(),
-                Worker.class,
-                RebalanceTexts.WORKERS,
-                flags);
-    }
-
-    @Command(description = "Shows one worker.")
-    int get(@Mixin WorkerId id) {
-        return mesh.show(
-                OwnershipServiceGrpc.getGetWorkerMethod(),
-                GetWorkerRequest.newBuilder()
-                        .setNamespace(id.namespace)
-                        .setNodeId(id.node)
-                        .build(),
-                GetWorkerResponse::getWorker);
     }
 
     @Command(
@@ -180,39 +135,6 @@ public final class WorkersCommand {
                         .setLeaseTtl(Texts.duration("--lease-ttl", leaseTtl))
                         .build(),
                 flags);
-    }
-
-    @Command(
-            description =
-                    "Moves a worker's shards to other workers. It keeps working on each shard until it releases it.")
-    int retire(@Mixin WorkerId id, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                OwnershipServiceGrpc.getRetireWorkerMethod(),
-                RetireWorkerRequest.newBuilder()
-                        .setNamespace(id.namespace)
-                        .setNodeId(id.node)
-                        .setLeaseId(lease.id)
-                        .build(),
-                flags);
-    }
-
-    @Command(
-            name = "delete",
-            description = {
-                "Removes a worker and revokes its lease. Other workers can claim its shards immediately,",
-                "so make sure that its process has stopped working on them."
-            })
-    int remove(@Mixin WorkerId id, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                OwnershipServiceGrpc.getRemoveWorkerMethod(),
-                RemoveWorkerRequest.newBuilder()
-                        .setNamespace(id.namespace)
-                        .setNodeId(id.node)
-                        .setLeaseId(lease.id)
-                        .build(),
-                flags,
-                "remove",
-                id.name());
     }
 
     @Command(

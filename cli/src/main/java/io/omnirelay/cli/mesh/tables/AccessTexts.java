@@ -5,7 +5,6 @@ import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.HeldRight;
 import io.meshkit.v1.Permission;
-import io.meshkit.v1.Role;
 import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Details;
@@ -15,7 +14,6 @@ import io.omnirelay.cli.output.Table;
 import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.stream.Collectors;
 
 /**
  * Table layouts and text formats for access control: roles, bindings (grants of a role), tokens and the output of
@@ -24,39 +22,6 @@ import java.util.stream.Collectors;
  */
 public final class AccessTexts {
     private static final String SCOPE_PREFIX = "mesh.";
-
-    public static final Table<Role> ROLES = Table.<Role>builder()
-            .text("NAME", Role::getName)
-            .text(
-                    "PERMISSIONS",
-                    role -> role.getPermissionsList().stream()
-                            .map(AccessTexts::format)
-                            .collect(Collectors.joining(" ")))
-            .number("REVISION", role -> role.getMeta().getModRevision())
-            .prose("DESCRIPTION", Role::getDescription)
-            .build();
-
-    public static final Table<Binding> BINDINGS = Table.<Binding>builder()
-            .text("ID", Binding::getId)
-            .important("SUBJECT", AccessTexts::subject)
-            .text("ROLE", AccessTexts::role)
-            .prose("ONLY", AccessTexts::describeRestrictions)
-            .important("EXPIRES", binding -> Names.format(binding.getExpiresAt()))
-            .number("REVISION", binding -> binding.getMeta().getModRevision())
-            .build();
-
-    public static final Table<AccessToken> TOKENS = Table.<AccessToken>builder()
-            .text("ID", AccessToken::getId)
-            .text("PRINCIPAL", AccessToken::getPrincipal)
-            .text("GROUPS", token -> String.join(",", token.getGroupsList()))
-            .text("SCOPE-MAX", token -> format(token.getScopeMax()))
-            .text("BATCH", AccessToken::getBatchId)
-            .important("EXPIRES", token -> Names.format(token.getExpiresAt()))
-            .important("LAST-USED", token -> Names.format(token.getLastUsedAt()))
-            .number("REVISION", token -> token.getMeta().getModRevision())
-            .text("RENEWS-FOR", token -> token.hasRenewalPeriod() ? Names.format(token.getRenewalPeriod()) : "")
-            .prose("DESCRIPTION", AccessToken::getDescription)
-            .build();
 
     /** The caller's effective permissions, each with the binding that grants it. */
     private static final Table<HeldRight> RIGHTS = Table.<HeldRight>builder()
@@ -100,7 +65,7 @@ public final class AccessTexts {
     }
 
     /** Returns a scope's name, such as {@code mesh.operate}, or "" if it is unspecified. */
-    static String format(Scope scope) {
+    public static String format(Scope scope) {
         return scope.getNumber() == 0 ? "" : SCOPE_PREFIX + Names.format(scope);
     }
 
@@ -123,14 +88,15 @@ public final class AccessTexts {
                 throw OptionValues.invalid(
                         "--permission",
                         text,
-                        "RPC names after the colon, or only the scope, for example mesh.operate:DrainPeer or mesh.read");
+                        "RPC names after the colon, or only the scope, for example mesh.operate:DrainPeer or"
+                                + " mesh.read");
             }
             permission.addAllVerbs(verbs);
         }
         return permission.build();
     }
 
-    private static String format(Permission permission) {
+    public static String format(Permission permission) {
         return format(permission.getScope(), permission.getVerbsList());
     }
 
@@ -138,7 +104,7 @@ public final class AccessTexts {
         return verbs.isEmpty() ? format(scope) : format(scope) + ":" + String.join(",", verbs);
     }
 
-    private static String subject(Binding binding) {
+    public static String subject(Binding binding) {
         return switch (binding.getSubjectCase()) {
             case PRINCIPAL -> binding.getPrincipal();
             case GROUP -> "group " + binding.getGroup();
@@ -146,7 +112,7 @@ public final class AccessTexts {
         };
     }
 
-    private static String describeRestrictions(Binding binding) {
+    public static String describeRestrictions(Binding binding) {
         return describeRestrictions(
                 binding.getNamespacesList(),
                 binding.getClustersList(),

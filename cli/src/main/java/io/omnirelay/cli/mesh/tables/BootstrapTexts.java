@@ -1,13 +1,11 @@
 package io.omnirelay.cli.mesh.tables;
 
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.Revocation;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Table;
-import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.LongSupplier;
 
@@ -21,22 +19,6 @@ public final class BootstrapTexts {
             .text("WHEN", revocation -> Names.format(revocation.getRevokedAt()))
             .text("KEPT-UNTIL", revocation -> Names.format(revocation.getExpiresAt()))
             .number("REVISION", revocation -> revocation.getMeta().getModRevision())
-            .build();
-
-    public static final Table<IssuingPolicy> POLICIES = Table.<IssuingPolicy>builder()
-            .text("NAME", IssuingPolicy::getName)
-            .text("SPIFFE-IDS", policy -> joinOrAny(policy.getSpiffeIdsList()))
-            .text("ROLES", policy -> joinOrAny(policy.getRolesList()))
-            .text("CLUSTERS", policy -> joinOrAny(policy.getClusterIdsList()))
-            .text("ENVIRONMENTS", policy -> joinOrAny(policy.getEnvironmentsList()))
-            .text("TTL", policy -> policy.hasTokenTtlMax() ? Names.format(policy.getTokenTtlMax()) : "")
-            .text(
-                    "CERTIFICATE",
-                    policy ->
-                            policy.hasCertificateLifetimeMax() ? Names.format(policy.getCertificateLifetimeMax()) : "")
-            .text("USES", policy -> policy.getTokenUsesMax() == 0 ? "" : Integer.toString(policy.getTokenUsesMax()))
-            .number("REVISION", policy -> policy.getMeta().getModRevision())
-            .prose("DESCRIPTION", IssuingPolicy::getDescription)
             .build();
 
     private BootstrapTexts() {}
@@ -78,10 +60,6 @@ public final class BootstrapTexts {
                 .important("EXPIRES", certificate -> Names.format(certificate.getExpiresAt()))
                 .number("REVISION", certificate -> certificate.getMeta().getModRevision())
                 .build();
-    }
-
-    private static String joinOrAny(List<String> allowedValues) {
-        return allowedValues.isEmpty() ? "any" : String.join(",", allowedValues);
     }
 
     private static String clusterAndEnvironment(JoinToken token) {

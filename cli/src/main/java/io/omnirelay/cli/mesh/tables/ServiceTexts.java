@@ -3,18 +3,15 @@ package io.omnirelay.cli.mesh.tables;
 import io.meshkit.api.DownReasons;
 import io.meshkit.v1.GetServiceStatusResponse;
 import io.meshkit.v1.ResolveServiceResponse;
-import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceEndpoint;
 import io.meshkit.v1.ServiceFinding;
 import io.meshkit.v1.ServiceStatus;
-import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Prose;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,26 +20,9 @@ import java.util.stream.Stream;
  * role of that name. A finding is a problem that the registry reports about a service.
  */
 public final class ServiceTexts {
-    public static final Table<Service> SERVICES = Table.<Service>builder()
-            .name("NAME", Service::getName)
-            .text(
-                    "ROLE",
-                    service ->
-                            service.getRolesCount() > 0 ? String.join(",", service.getRolesList()) : service.getRole())
-            .text("PEER-SELECTOR", Service::getLabelSelector)
-            .text(
-                    "SPLIT",
-                    service -> service.getSubsetsList().stream()
-                            .map(subset -> subset.getName() + "=" + subset.getWeight())
-                            .collect(Collectors.joining(",")))
-            .text("LOCALITY", service -> service.getLocalityValue() == 0 ? "" : Names.format(service.getLocality()))
-            .text("SHARDS", Service::getShardNamespace)
-            .number(
-                    "REVISION",
-                    service ->
-                            service.hasMeta() ? Long.toString(service.getMeta().getModRevision()) : "")
-            .text("FROM", service -> service.hasMeta() ? "record" : "role")
-            .build();
+
+    public static final String CLUSTER_HELP =
+            "Exclude the peers of other clusters; peers without a cluster stay. Repeatable.";
 
     private static final Table<ServiceStatus> STATUS = Table.<ServiceStatus>builder()
             .name("NAME", ServiceStatus::getName)

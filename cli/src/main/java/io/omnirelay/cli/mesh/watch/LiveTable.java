@@ -8,6 +8,7 @@ import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchEvent;
 import io.meshkit.v1.WatchEventType;
 import io.meshkit.v1.WatchResponse;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Screen;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Streams.Rows;
@@ -28,25 +29,27 @@ import java.util.concurrent.TimeUnit;
  * the initial state in STATE messages, SYNCED, and then changes. The initial state is collected separately and swapped
  * in at SYNCED, so the last known state stays visible while the watch is disconnected or resyncing.
  */
-public final class LiveTable<E extends Message> implements WatchView {
+public final class LiveTable implements WatchView {
     private static final long REDRAW_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /** The screen lines reserved for the heading, the count of hidden rows, and the status line. */
     private static final int LINES_RESERVED = 3;
 
     private final Streams streams;
-    private final WatchedKind<E> watchedKind;
+    private final RecordGroup group;
+    private final Table<Message> layout;
     private final Screen screen;
-    private TreeMap<String, E> records = new TreeMap<>();
-    private TreeMap<String, E> pendingRecords = new TreeMap<>();
+    private TreeMap<String, Message> records = new TreeMap<>();
+    private TreeMap<String, Message> pendingRecords = new TreeMap<>();
     private boolean isSynced;
     private long revision;
     private String connectionStatus = "connecting";
     private boolean needsRedraw;
     private long drawnAtNanos;
 
-    public LiveTable(Streams streams, WatchedKind<E> watchedKind, Window window) {
+    public LiveTable(Streams streams, RecordGroup group, Window window) {
         this.streams = streams;
-        this.watchedKind = watchedKind;
+        this.group = group;
+        this.layout = group.table();
         this.screen = new Screen(streams, window);
     }
 
@@ -81,8 +84,8 @@ public final class LiveTable<E extends Message> implements WatchView {
         }
     }
 
-    private void put(Map<String, E> target, RegistryRecord record) {
-        E value = watchedKind.unwrap().apply(record);
+    private void put(Map<String, Message> target, RegistryRecord record) {
+        Message value = group.unwrap(record);
         target.put(RecordKinds.nameOf(value), value);
     }
 
@@ -163,7 +166,7 @@ public final class LiveTable<E extends Message> implements WatchView {
             int width = streams.rows() == Rows.WIDE
                     ? Integer.MAX_VALUE
                     : screen.size().columns();
-            Table<E>.Printer printer = watchedKind.table().printer(streams.withOut(out), width);
+            Table<Message>.Printer printer = layout.printer(streams.withOut(out), width);
             records.values().stream().limit(visibleRows()).forEach(printer::add);
             printer.begin();
             return printer.omittedColumns();

@@ -4,25 +4,25 @@ import com.google.protobuf.Message;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchEvent;
 import io.meshkit.v1.WatchResponse;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import java.util.function.Function;
 
 /** Prints {@code list --watch} when the output is not a terminal: a table row per initial record and per change. */
-public final class RowView<E extends Message> extends AbstractWatchView {
-    private record Row<E>(String event, E record) {}
+public final class RowView extends AbstractWatchView {
+    private record Row(String event, Message record) {}
 
-    private final Function<RegistryRecord, E> unwrap;
-    private final Table<Row<E>>.Printer printer;
+    private final Function<RegistryRecord, Message> unwrap;
+    private final Table<Row>.Printer printer;
 
-    public RowView(Streams streams, WatchedKind<E> watchedKind) {
+    public RowView(Streams streams, RecordGroup group) {
         super(streams);
-        this.unwrap = watchedKind.unwrap();
+        this.unwrap = group::unwrap;
         // Prepend an EVENT column to the record kind's own columns.
-        this.printer = watchedKind
-                .table()
-                .withLeadingColumn("EVENT", Row<E>::event, Row<E>::record)
+        this.printer = group.table()
+                .withLeadingColumn("EVENT", Row::event, Row::record)
                 .printer(streams);
     }
 
@@ -43,7 +43,7 @@ public final class RowView<E extends Message> extends AbstractWatchView {
     }
 
     private void add(String event, RegistryRecord record) {
-        printer.add(new Row<>(event, unwrap.apply(record)));
+        printer.add(new Row(event, unwrap.apply(record)));
     }
 
     @Override

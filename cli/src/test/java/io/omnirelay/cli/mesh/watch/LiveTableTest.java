@@ -7,6 +7,7 @@ import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchResponse;
 import io.meshkit.v1.WatchState;
 import io.meshkit.v1.WatchSynced;
+import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Window;
 import java.io.ByteArrayOutputStream;
@@ -21,11 +22,10 @@ class LiveTableTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private Window.Size size = new Window.Size(24, 30);
 
-    private LiveTable<Peer> table(Map<String, String> environment) {
+    private LiveTable table(Map<String, String> environment) {
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
         Streams streams = new Streams(InputStream.nullInputStream(), print, print, true, true, true, environment);
-        LiveTable<Peer> table =
-                new LiveTable<>(streams, WatchedKind.PEERS, new Window(environment, () -> Optional.of(size)));
+        LiveTable table = new LiveTable(streams, RecordGroup.PEERS, new Window(environment, () -> Optional.of(size)));
         table.onMessage(WatchResponse.newBuilder()
                 .setState(WatchState.newBuilder()
                         .addRecords(RegistryRecord.newBuilder()
@@ -48,7 +48,7 @@ class LiveTableTest {
 
     @Test
     void window_thatGrows_isFilled() {
-        LiveTable<Peer> table = table(Map.of("NO_COLOR", "1"));
+        LiveTable table = table(Map.of("NO_COLOR", "1"));
         assertThat(shown()).contains("gateway-1").doesNotContain("ROLE");
 
         size = new Window.Size(24, 200);
@@ -63,7 +63,7 @@ class LiveTableTest {
 
     @Test
     void columnsOfTheEnvironment_holdUntilTheWindowChanges() {
-        LiveTable<Peer> table = table(Map.of("NO_COLOR", "1", "COLUMNS", "200", "LINES", "24"));
+        LiveTable table = table(Map.of("NO_COLOR", "1", "COLUMNS", "200", "LINES", "24"));
         assertThat(shown()).contains("ROLE");
 
         size = new Window.Size(24, 25);
