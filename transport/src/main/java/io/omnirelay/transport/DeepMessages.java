@@ -42,7 +42,7 @@ public final class DeepMessages {
     }
 
     /** Returns a copy of the service whose request marshallers use the higher limit. */
-    static ServerServiceDefinition withDeepRequests(ServerServiceDefinition service) {
+    public static ServerServiceDefinition withDeepRequests(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods = service.getMethods().stream()
                 .<ServerMethodDefinition<?, ?>>map(DeepMessages::withDeepRequests)
                 .toList();

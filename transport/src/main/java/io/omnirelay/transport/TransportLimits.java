@@ -3,7 +3,7 @@ package io.omnirelay.transport;
 import java.time.Duration;
 
 /**
- * The size limits, concurrency limits and timeouts with which {@link OmniRelayServer} protects itself from overload and
+ * The size limits, concurrency limits and timeouts with which {@code OmniRelayServer} protects itself from overload and
  * from slow clients. Each getter says what happens when its limit is exceeded, and each setter of the {@link Builder}
  * gives the default and range. No limit can be disabled with 0. Immutable.
  *

@@ -9,6 +9,7 @@ import io.meshkit.testing.Await;
 import io.omnirelay.test.v1.BehaveRequest;
 import io.omnirelay.test.v1.LibraryServiceGrpc;
 import io.omnirelay.transport.client.OmniRelayChannel;
+import io.omnirelay.transport.server.OmniRelayServer;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.meshkit.testing.Await;
 import io.omnirelay.test.v1.BehaveResponse;
 import io.omnirelay.test.v1.LibraryServiceGrpc;
+import io.omnirelay.transport.server.OmniRelayServer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

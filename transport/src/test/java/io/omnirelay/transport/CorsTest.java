@@ -2,6 +2,7 @@ package io.omnirelay.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnirelay.transport.server.OmniRelayServer;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

@@ -34,6 +34,7 @@ import io.omnirelay.test.v1.MergeRequest;
 import io.omnirelay.test.v1.MergeResponse;
 import io.omnirelay.test.v1.UpdateBookRequest;
 import io.omnirelay.test.v1.WatchBooksRequest;
+import io.omnirelay.transport.server.OmniRelayServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.testing.Await;
+import io.omnirelay.transport.server.OmniRelayServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.startup;
 
 import com.google.api.AnnotationsProto;
-import io.omnirelay.transport.client.FirstConnection;
+import io.omnirelay.transport.client.http3.FirstConnection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,4 +1,4 @@
-package io.omnirelay.transport;
+package io.omnirelay.transport.server;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;

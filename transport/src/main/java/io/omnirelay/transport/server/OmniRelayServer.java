@@ -1,9 +1,18 @@
-package io.omnirelay.transport;
+package io.omnirelay.transport.server;
 
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.omnirelay.transport.BindFailedException;
+import io.omnirelay.transport.ClientCertificates;
+import io.omnirelay.transport.Cors;
+import io.omnirelay.transport.DeepMessages;
+import io.omnirelay.transport.Route;
+import io.omnirelay.transport.ServerTls;
+import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.TransportEvents;
+import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.grpc.GrpcListener;
 import io.omnirelay.transport.grpc.bridge.GrpcBridge;
 import io.omnirelay.transport.http.AltSvc;
@@ -15,7 +24,6 @@ import io.omnirelay.transport.http.RequestStreams;
 import io.omnirelay.transport.http3.Http3Listener;
 import io.omnirelay.transport.http3.Http3Options;
 import io.omnirelay.transport.internal.ReflectionServices;
-import io.omnirelay.transport.internal.ports.HttpsPort;
 import io.omnirelay.transport.rest.RestDispatcher;
 import io.omnirelay.transport.session.SessionService;
 import io.omnirelay.transport.tls.ListenerTls;
@@ -37,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * HTTP/1.1, and gRPC over HTTP/3 and HTTP/2. The gRPC port is served by grpc-java's own server. All use TLS 1.3.
  *
  * <p>The caller passes the services with their interceptors (authentication, admission control) already applied, so the
- * same interceptors run on every transport. A call's transport is in its attribute {@link NegotiatedTransport#KEY}, and
+ * same interceptors run on every transport. A call's transport is in its attribute {@code NegotiatedTransport#KEY}, and
  * its TLS session in {@code Grpc.TRANSPORT_ATTR_SSL_SESSION}.
  *
  * <p>If {@link Builder#start()} throws, nothing is left listening or running. Thread-safe.
@@ -251,7 +259,7 @@ public final class OmniRelayServer implements AutoCloseable {
         }
 
         /**
-         * Sets the executor for services and routes, which may block. Required. It may be a {@link CallScheduler}, and
+         * Sets the executor for services and routes, which may block. Required. It may be a {@code CallScheduler}, and
          * the server does not close it.
          */
         public Builder executor(Executor value) {

@@ -1,4 +1,4 @@
-package io.omnirelay.transport.internal.ports;
+package io.omnirelay.transport.server;
 
 import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.http.HttpsListener;

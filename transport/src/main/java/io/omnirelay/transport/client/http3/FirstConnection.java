@@ -1,7 +1,6 @@
-package io.omnirelay.transport.client;
+package io.omnirelay.transport.client.http3;
 
 import io.omnirelay.transport.TlsMaterial;
-import io.omnirelay.transport.client.http3.Http3Channel;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,4 +1,4 @@
-package io.omnirelay.transport.internal.ports;
+package io.omnirelay.transport.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
