@@ -55,7 +55,10 @@ class LostFilesTest {
 
         lost.recreate(NODES.get(2));
 
-        assertThat(layout.config("node-3")).hasContent(config);
+        // The time until which the node may start as a new one counts from when its file is written.
+        String newUntil = "new-until: \"[^\"]+\"";
+        assertThat(Files.readString(layout.config("node-3")).replaceAll(newUntil, "new-until"))
+                .isEqualTo(config.replaceAll(newUntil, "new-until"));
         assertThat(names(tls)).isEqualTo(files);
         for (String[] each : new String[][] {{"raft.pem", "raft-ca.pem"}, {"server.pem", "ca.pem"}}) {
             X509Certificate made = Pem.certificate(Files.readString(tls.resolve(each[0])));
