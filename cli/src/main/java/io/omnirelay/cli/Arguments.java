@@ -1,5 +1,6 @@
 package io.omnirelay.cli;
 
+import io.omnirelay.cli.mesh.RecordArguments;
 import io.omnirelay.cli.mesh.leases.LockCommand;
 import io.omnirelay.cli.mesh.peers.RunCommand;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ final class Arguments {
                     wrapperCommand = CommandSpec.forAnnotatedObject(LockCommand.class);
                 } else if (words.equals(List.of("mesh", "run"))) {
                     wrapperCommand = CommandSpec.forAnnotatedObject(RunCommand.class);
+                    RecordArguments.addAll(wrapperCommand, null);
                 }
             }
         }

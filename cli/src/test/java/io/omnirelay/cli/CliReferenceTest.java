@@ -8,6 +8,7 @@ import io.omnirelay.cli.mesh.MutationFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +98,9 @@ class CliReferenceTest {
     private List<String> writeArguments(CommandSpec command) {
         List<String> notes = new ArrayList<>();
         List<ArgSpec> arguments = new ArrayList<>(command.positionalParameters());
-        arguments.addAll(command.options());
+        command.options().stream()
+                .sorted(Comparator.comparingInt(OptionSpec::order))
+                .forEach(arguments::add);
         arguments.removeIf(argument -> argument instanceof OptionSpec option && isCommon(command, option));
         for (Map.Entry<String, Class<?>> shared : SHARED_OPTIONS) {
             command.mixins().values().stream()

@@ -26,7 +26,10 @@ public final class RecordFields extends RecordArguments {
             command.addOption(OptionSpec.builder("-f", "--file")
                     .type(String.class)
                     .paramLabel("FILE")
-                    .description("Read the fields from a YAML or JSON file; - for standard input.")
+                    .description(
+                            "Read the fields from a YAML or JSON file; - for standard input. Other options override the"
+                                    + " file.")
+                    .order(FieldOption.HELP_ORDER)
                     .build());
         }
         descriptor.fields().forEach(field -> field.addTo(command));

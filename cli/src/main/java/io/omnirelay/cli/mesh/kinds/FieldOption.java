@@ -17,6 +17,9 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 public final class FieldOption {
 
+    /** Help lists these options before the command's own, which have picocli's default of -1. */
+    public static final int HELP_ORDER = -2;
+
     private final String syntax;
     private final String path;
     private final String[] help;
@@ -92,8 +95,9 @@ public final class FieldOption {
     }
 
     public void addTo(CommandSpec command) {
-        OptionSpec.Builder option =
-                OptionSpec.builder(names().toArray(String[]::new)).description(help);
+        OptionSpec.Builder option = OptionSpec.builder(names().toArray(String[]::new))
+                .description(help)
+                .order(HELP_ORDER);
         if (syntax.endsWith(name())) {
             option.type(Boolean.class).arity("0");
         } else {
