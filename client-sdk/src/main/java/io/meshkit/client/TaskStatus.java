@@ -1,7 +1,6 @@
 package io.meshkit.client;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.internal.supervision.Problems;
 import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +36,12 @@ public record TaskStatus(
         CREDENTIAL_MONITOR,
         CERTIFICATE_KEEPER,
         /** Calls the client's observers, and its {@code onCall} and {@code onDowngrade} listeners. */
-        EVENT_DISPATCHER
+        EVENT_DISPATCHER;
+
+        /** Returns how logs and messages call a task of this kind, such as "leader loop billing". */
+        public String title(String taskName) {
+            return (name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + taskName).strip();
+        }
     }
 
     /** The states of a task. */
@@ -64,7 +68,7 @@ public record TaskStatus(
     /** Returns a line such as {@code leader loop billing is retrying: FORBIDDEN: …}. */
     @Override
     public String toString() {
-        String summary = Problems.title(kind, name) + " is " + state.name().toLowerCase(Locale.ROOT);
+        String summary = kind.title(name) + " is " + state.name().toLowerCase(Locale.ROOT);
         return hasProblem() && lastProblem != null ? summary + ": " + lastProblem.getMessage() : summary;
     }
 }

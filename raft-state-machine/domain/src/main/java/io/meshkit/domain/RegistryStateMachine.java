@@ -3,7 +3,9 @@ package io.meshkit.domain;
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessGate;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.DecodedCommand;
 import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.leadership.Fencing;
@@ -49,7 +51,7 @@ public final class RegistryStateMachine {
     /** The tables whose rows are usually read before they are changed, and are therefore worth caching. */
     public static final List<Table> REREAD_TABLES = List.of(Tables.RECORDS, Tables.LEASES, Tables.META);
 
-    private final EntryApplier.Environment environment;
+    private final CommandContext.Environment environment;
     /** Used by the apply thread only. */
     private final AccessGate accessGate = new AccessGate();
     /** Used by the apply thread only. */
@@ -70,7 +72,7 @@ public final class RegistryStateMachine {
     }
 
     private RegistryStateMachine(DomainLimits limits, DocumentRules rules) {
-        this.environment = new EntryApplier.Environment(limits, rules, RecordKinds.CATALOG, PrincipalAccounts::new);
+        this.environment = new CommandContext.Environment(limits, rules, RecordKinds.CATALOG, PrincipalAccounts::new);
     }
 
     /**
@@ -175,13 +177,13 @@ public final class RegistryStateMachine {
         return validate(CommandHandlers.forRequest(Commands.operation(command)), command);
     }
 
-    private static EntryApplier.Request<?> toRequest(Command command) {
+    private static DecodedCommand<?> toRequest(Command command) {
         return toRequest(CommandHandlers.forRequest(Commands.operation(command)), command);
     }
 
     @SuppressWarnings("unchecked")
-    private static <Q extends Message> EntryApplier.Request<Q> toRequest(CommandHandler<Q> handler, Command command) {
-        return new EntryApplier.Request<>(
+    private static <Q extends Message> DecodedCommand<Q> toRequest(CommandHandler<Q> handler, Command command) {
+        return new DecodedCommand<>(
                 handler,
                 (Q) Commands.operation(command),
                 Operations.operationField(command).getNumber(),

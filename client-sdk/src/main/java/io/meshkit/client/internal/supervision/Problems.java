@@ -3,7 +3,6 @@ package io.meshkit.client.internal.supervision;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.TaskStatus;
-import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
@@ -23,11 +22,6 @@ public final class Problems {
                         "See the stack trace of the cause. If it does not involve the application's code, report it as"
                                 + " a bug.",
                         cause);
-    }
-
-    /** Returns a name such as "leader loop billing". */
-    public static String title(TaskStatus.Kind kind, String name) {
-        return (kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + name).strip();
     }
 
     /** Returns a key that problems of the same kind share. An outage has several error codes, but is one problem. */

@@ -57,7 +57,7 @@ final class SupervisedTask {
         this.supervisor = supervisor;
         this.kind = kind;
         this.name = name;
-        this.title = Problems.title(kind, name);
+        this.title = kind.title(name);
     }
 
     Supervisor supervisor() {

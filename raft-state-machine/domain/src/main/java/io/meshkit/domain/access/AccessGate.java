@@ -3,7 +3,6 @@ package io.meshkit.domain.access;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Authority;
-import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Requests;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Until the first role, binding or token exists, nothing is checked, so that older logs can be replayed. Not
  * thread-safe.
  */
-public final class AccessGate implements EntryApplier.AuthoritySource {
+public final class AccessGate implements Authority.Source {
     /** The maximum number of cached callers; when it is reached, the cache is cleared. */
     static final int CALLERS_MAX = 4_096;
 

@@ -1,6 +1,7 @@
 package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
@@ -76,5 +77,16 @@ public interface Authority {
     /** Returns true if the access of the principal, which need not be the caller, was ended. */
     default boolean isBlocked(StoreView view, String principal) {
         return false;
+    }
+
+    /** Resolves the permissions of a command's caller. */
+    @FunctionalInterface
+    public interface Source {
+        /**
+         * Returns the caller's permissions.
+         *
+         * @param accessRevision the revision of the last access control change, or 0
+         */
+        Authority resolve(StoreView view, long accessRevision, Caller caller);
     }
 }

@@ -2,9 +2,11 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ApprovalMutationResponse;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.MutationOptions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +35,7 @@ public final class Authorization {
 
     /** Runs the handler. Returns a permission, region or fencing error instead of its reply if one applies. */
     static <Q extends Message> Reply authorizeAndRun(
-            CommandContext context, EntryApplier.FencingCheck fencingCheck, CommandHandler<Q> handler, Q operation) {
+            CommandContext context, FencingCheck fencingCheck, CommandHandler<Q> handler, Q operation) {
         ErrorDetail rejection = checkRpcAccess(context, handler, operation);
         if (rejection != null) {
             return new Reply.Rejected(rejection);
@@ -117,7 +119,7 @@ public final class Authorization {
     }
 
     /** Returns true if a stored outcome must be authorized again before it is returned for a retry. */
-    static boolean mayNeedRedaction(EntryApplier.Request<?> request, CommandOutcome storedOutcome, int featureLevel) {
+    static boolean mayNeedRedaction(DecodedCommand<?> request, CommandOutcome storedOutcome, int featureLevel) {
         return featureLevel < FeatureLevel.REFERENCES
                 && request.handler().allowsLimitedBindings()
                 && request.validationError().isEmpty()
@@ -156,5 +158,13 @@ public final class Authorization {
 
     private static @Nullable ErrorDetail errorOf(Reply reply) {
         return reply instanceof Reply.Rejected(ErrorDetail error) ? error : null;
+    }
+
+    /** Checks the fencing token in a command's options, whatever its RPC. */
+    @FunctionalInterface
+    public interface FencingCheck {
+        /** Returns an error if a command with these options must be rejected, otherwise null. */
+        @Nullable
+        ErrorDetail check(StoreView view, MutationOptions options);
     }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.meshkit.domain.budget.Budget;
-import io.meshkit.domain.kernel.EntryApplier.Environment;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.PositionTokens;
@@ -541,4 +540,8 @@ public final class CommandContext {
     StateCounters counters() {
         return counters;
     }
+
+    /** What the kernel needs from the layers above it for every command. It must be the same on all replicas. */
+    public record Environment(
+            DomainLimits limits, DocumentRules rules, KindCatalog kinds, StorageAccounts.Source accounts) {}
 }

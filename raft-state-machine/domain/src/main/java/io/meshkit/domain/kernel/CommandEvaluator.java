@@ -3,11 +3,6 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.meshkit.domain.budget.Budget;
-import io.meshkit.domain.kernel.EntryApplier.AuthoritySource;
-import io.meshkit.domain.kernel.EntryApplier.Environment;
-import io.meshkit.domain.kernel.EntryApplier.FencingCheck;
-import io.meshkit.domain.kernel.EntryApplier.PolicySource;
-import io.meshkit.domain.kernel.EntryApplier.Request;
 import io.meshkit.domain.outcomes.OutcomeAccount;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rpc.Caller;
@@ -31,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandEvaluator {
     private final Overlay overlay;
-    private final Environment environment;
-    private final FencingCheck fencingCheck;
-    private final AuthoritySource authoritySource;
-    private final PolicySource policySource;
+    private final CommandContext.Environment environment;
+    private final Authorization.FencingCheck fencingCheck;
+    private final Authority.Source authoritySource;
+    private final Policies.Source policySource;
     private final long term;
     private final long index;
     private final List<AuditEntry> auditEntries = new ArrayList<>();
@@ -73,10 +68,10 @@ final class CommandEvaluator {
     CommandEvaluator(
             Overlay overlay,
             StateCounters counters,
-            Environment environment,
-            FencingCheck fencingCheck,
-            AuthoritySource authoritySource,
-            PolicySource policySource,
+            CommandContext.Environment environment,
+            Authorization.FencingCheck fencingCheck,
+            Authority.Source authoritySource,
+            Policies.Source policySource,
             long term,
             long index) {
         this.overlay = overlay;
@@ -121,7 +116,7 @@ final class CommandEvaluator {
     }
 
     /** Runs the command, and discards its changes. */
-    CommandOutcome dryRun(Request<?> request, Budget budget) {
+    CommandOutcome dryRun(DecodedCommand<?> request, Budget budget) {
         ErrorDetail refusal = Optional.ofNullable(checkNotRestoring(request.handler()))
                 .or(request::validationError)
                 .orElse(null);
@@ -154,14 +149,14 @@ final class CommandEvaluator {
     }
 
     /** Runs the handler again to determine what to redact from a stored outcome, and discards its changes. */
-    CommandOutcome redact(Request<?> request, MutationOptions options, CommandOutcome outcome) {
+    CommandOutcome redact(DecodedCommand<?> request, MutationOptions options, CommandOutcome outcome) {
         CommandContext context = newContext(request, options, Budget.NONE);
         runHandler(context, request);
         return Authorization.redact(context, request.handler(), outcome);
     }
 
     /** Runs the command, and keeps its changes if it is accepted. */
-    Evaluation decide(Request<?> request, MutationOptions options, Budget budget) {
+    Evaluation decide(DecodedCommand<?> request, MutationOptions options, Budget budget) {
         if (request.validationError().isPresent()) {
             return reject(request, request.validationError().get());
         }
@@ -171,7 +166,7 @@ final class CommandEvaluator {
         return new Evaluation(redactedOutcome, evaluation.storedOutcome(), evaluation.origin(), evaluation.freeBytes());
     }
 
-    private Evaluation decide(CommandContext context, Request<?> request, Budget budget) {
+    private Evaluation decide(CommandContext context, DecodedCommand<?> request, Budget budget) {
         try {
             Reply reply = runHandler(context, request);
             if (context.options().getRequestApproval() && reply instanceof Reply.Accepted accepted) {
@@ -186,7 +181,7 @@ final class CommandEvaluator {
         }
     }
 
-    private Evaluation reject(Request<?> request, ErrorDetail error) {
+    private Evaluation reject(DecodedCommand<?> request, ErrorDetail error) {
         CommandOutcome outcome = rejected(error);
         // A rejection that a retry might not get is not stored.
         if (!Outcomes.isFinal(outcome)) {
@@ -197,7 +192,7 @@ final class CommandEvaluator {
     }
 
     /** Returns an error if the principal's quota has no room for the outcome of a no-op or rejected command. */
-    private @Nullable ErrorDetail checkOutcomeQuota(Request<?> request) {
+    private @Nullable ErrorDetail checkOutcomeQuota(DecodedCommand<?> request) {
         return isBudgetEnabled() && Budget.isLimited(request.operation())
                 ? new OutcomeAccount(overlay, request.caller().principal(), environment.limits(), counters.timeMs)
                         .checkQuota()
@@ -208,7 +203,8 @@ final class CommandEvaluator {
      * Commits an accepted command. Charging the budget may throw, so all charges must come before the irreversible
      * {@link #commitStaged}.
      */
-    private Evaluation accept(CommandContext context, Request<?> request, Reply.Accepted accepted, Budget budget) {
+    private Evaluation accept(
+            CommandContext context, DecodedCommand<?> request, Reply.Accepted accepted, Budget budget) {
         boolean changed = context.createsRevision();
         ErrorDetail storageError = changed ? context.chargeStorage() : checkOutcomeQuota(request);
         if (storageError != null) {
@@ -253,7 +249,7 @@ final class CommandEvaluator {
     }
 
     /** OVERLOADED invites a retry with the same request id, so it must not be stored as the outcome. */
-    private Evaluation refuseToStore(Request<?> request, ErrorDetail error) {
+    private Evaluation refuseToStore(DecodedCommand<?> request, ErrorDetail error) {
         return error.hasRetryDelay() ? Evaluation.notStored(rejected(error)) : reject(request, error);
     }
 
@@ -266,13 +262,13 @@ final class CommandEvaluator {
         }
     }
 
-    private <Q extends Message> Reply runHandler(CommandContext context, Request<Q> request) {
+    private <Q extends Message> Reply runHandler(CommandContext context, DecodedCommand<Q> request) {
         return Authorization.authorizeAndRun(context, fencingCheck, request.handler(), request.operation());
     }
 
     /** Discards the staged changes, and instead creates an approval request for the mutation. */
     private Evaluation requestApproval(
-            CommandContext trialContext, Request<?> request, Reply.Accepted accepted, Budget budget) {
+            CommandContext trialContext, DecodedCommand<?> request, Reply.Accepted accepted, Budget budget) {
         ErrorDetail error = PolicyEnforcer.checkApprovalRequest(trialContext.requirements());
         if (error != null) {
             return reject(request, error);
@@ -303,7 +299,7 @@ final class CommandEvaluator {
      * Creates a command's context. Reading permissions and policies is not charged to the budget: members differ in
      * what they have cached, but must all compute the same cost.
      */
-    private CommandContext newContext(Request<?> request, MutationOptions options, Budget budget) {
+    private CommandContext newContext(DecodedCommand<?> request, MutationOptions options, Budget budget) {
         Caller caller = request.caller();
         return new CommandContext(
                 overlay,

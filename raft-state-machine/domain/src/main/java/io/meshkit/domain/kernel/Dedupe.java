@@ -132,7 +132,7 @@ public final class Dedupe {
             KindCatalog kinds,
             byte[] key,
             DedupeRow.Builder row,
-            EntryApplier.Request<?> request,
+            DecodedCommand<?> request,
             long freeBytes,
             DomainLimits limits,
             StateCounters counters) {
@@ -183,7 +183,7 @@ public final class Dedupe {
      * Returns the encoded row with which other regions deduplicate a retry. The records in a large response are
      * omitted.
      */
-    static ByteString encodeForReplication(EntryApplier.Request<?> request, StoredOutcome storedOutcome) {
+    static ByteString encodeForReplication(DecodedCommand<?> request, StoredOutcome storedOutcome) {
         StoredOutcome replicatedOutcome =
                 storedOutcome.outcome().getResponse().size() > DomainLimits.REPLICATED_RESPONSE_BYTES_MAX
                         ? StoredOutcome.complete(Outcomes.withResultOnly(request.handler(), storedOutcome.outcome()))

@@ -1,18 +1,14 @@
 package io.meshkit.domain.kernel;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.budget.EntryBudget;
 import io.meshkit.domain.kernel.CommandEvaluator.Evaluation;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.domain.validation.DocumentRules;
-import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
@@ -23,7 +19,6 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.ReplicateRequest;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class EntryApplier {
-    private final Environment environment;
+    private final CommandContext.Environment environment;
     private final Overlay overlay;
     private final CommandEvaluator evaluator;
     private final long term;
@@ -47,40 +42,6 @@ public final class EntryApplier {
     private final boolean isResumed;
     private int appliedCommandCount;
     private long responseBytes;
-
-    /** What the kernel needs from the layers above it for every command. It must be the same on all replicas. */
-    public record Environment(
-            DomainLimits limits, DocumentRules rules, KindCatalog kinds, StorageAccounts.Source accounts) {}
-
-    /** Checks the fencing token in a command's options, whatever its RPC. */
-    @FunctionalInterface
-    public interface FencingCheck {
-        /** Returns an error if a command with these options must be rejected, otherwise null. */
-        @Nullable
-        ErrorDetail check(StoreView view, MutationOptions options);
-    }
-
-    /** Resolves the permissions of a command's caller. */
-    @FunctionalInterface
-    public interface AuthoritySource {
-        /**
-         * Returns the caller's permissions.
-         *
-         * @param accessRevision the revision of the last access control change, or 0
-         */
-        Authority resolve(StoreView view, long accessRevision, Caller caller);
-    }
-
-    /** Resolves the action policies of a caller, which may require a reason, a ticket or an approval. */
-    @FunctionalInterface
-    public interface PolicySource {
-        /**
-         * Returns the caller's policies.
-         *
-         * @param policyRevision the revision of the last policy change, or 0
-         */
-        Policies policiesFor(StoreView view, long policyRevision, Caller caller);
-    }
 
     /**
      * Creates an applier for one log entry, or for the rest of a partly applied one.
@@ -91,10 +52,10 @@ public final class EntryApplier {
      */
     public EntryApplier(
             StoreView view,
-            Environment environment,
-            FencingCheck fencingCheck,
-            AuthoritySource authoritySource,
-            PolicySource policySource,
+            CommandContext.Environment environment,
+            Authorization.FencingCheck fencingCheck,
+            Authority.Source authoritySource,
+            Policies.Source policySource,
             long leaderTimeMs,
             long term,
             long index) {
@@ -113,27 +74,8 @@ public final class EntryApplier {
                 overlay, counters, environment, fencingCheck, authoritySource, policySource, term, index);
     }
 
-    /**
-     * A decoded command.
-     *
-     * @param operation the RPC's request message
-     * @param tag the field number of the operation in the command
-     * @param suppliedPayloadHash the hash by which a retry is recognized; empty if the command has none
-     */
-    public record Request<Q extends Message>(
-            CommandHandler<Q> handler,
-            Q operation,
-            int tag,
-            ByteString suppliedPayloadHash,
-            Caller caller,
-            Optional<ErrorDetail> validationError) {
-        ByteString payloadHash() {
-            return suppliedPayloadHash.isEmpty() ? Dedupe.payloadHash(handler, tag, operation) : suppliedPayloadHash;
-        }
-    }
-
     /** Applies the command, or returns its earlier outcome if it was already applied. */
-    public CommandOutcome apply(Request<?> request) {
+    public CommandOutcome apply(DecodedCommand<?> request) {
         appliedCommandCount++;
         boolean budgetEnabled = evaluator.isBudgetEnabled();
         Budget budget = entryBudget.budgetForNextCommand(request.caller().principal(), request.operation());
@@ -145,7 +87,7 @@ public final class EntryApplier {
         return outcome;
     }
 
-    private CommandOutcome apply(Request<?> request, Budget budget) {
+    private CommandOutcome apply(DecodedCommand<?> request, Budget budget) {
         ErrorDetail restoreError = evaluator.checkNotRestoring(request.handler());
         if (restoreError != null) {
             return evaluator.rejected(restoreError);
@@ -204,7 +146,7 @@ public final class EntryApplier {
     }
 
     /** Returns the stored outcome of a retry without applying anything, or null if the request id is new. */
-    public @Nullable CommandOutcome earlierOutcome(Request<?> request, boolean mayBeCostly) {
+    public @Nullable CommandOutcome earlierOutcome(DecodedCommand<?> request, boolean mayBeCostly) {
         MutationOptions options = Requests.options(request.operation());
         if (evaluator.checkNotRestoring(request.handler()) != null
                 || options.getDryRun()
@@ -225,7 +167,7 @@ public final class EntryApplier {
      * runs again to determine what to redact, and its changes are discarded.
      */
     private @Nullable CommandOutcome earlierOutcome(
-            Request<?> request, byte[] key, ByteString payloadHash, Budget budget) {
+            DecodedCommand<?> request, byte[] key, ByteString payloadHash, Budget budget) {
         DedupeRow earlierAttempt = Dedupe.find(overlay, key, counters().timeMs);
         if (earlierAttempt == null) {
             return null;
@@ -249,7 +191,7 @@ public final class EntryApplier {
      * Applies a revision replicated from another region. It needs no check for retries, because its replication
      * position already reveals a duplicate.
      */
-    private CommandOutcome applyReplicated(Request<?> request, MutationOptions options, byte[] key) {
+    private CommandOutcome applyReplicated(DecodedCommand<?> request, MutationOptions options, byte[] key) {
         Evaluation evaluation = evaluator.decide(request, options, Budget.NONE);
         if (evaluation.origin() != null) {
             Dedupe.putReplicated(overlay, key, evaluation.origin(), counters().revision, expiresAtMs());
@@ -262,7 +204,7 @@ public final class EntryApplier {
     }
 
     /** Evaluates the command as a dry run, and discards its changes. The cost limits apply at every feature level. */
-    public CommandOutcome dryRun(Request<?> request, boolean mayBeCostly) {
+    public CommandOutcome dryRun(DecodedCommand<?> request, boolean mayBeCostly) {
         return orPostponed(() -> evaluator.dryRun(request, Budget.forOperation(request.operation(), mayBeCostly)));
     }
 

@@ -12,7 +12,7 @@ import io.meshkit.v1.MutationOptions;
  * @param content the request, with only those options that affect the result or give its reason
  */
 public record Mutation(int tag, Message content) {
-    static <Q extends Message> Mutation of(EntryApplier.Request<Q> request) {
+    static <Q extends Message> Mutation of(DecodedCommand<Q> request) {
         Q stableRequest = request.handler().withoutPerAttemptFields(request.operation());
         MutationOptions relevantOptions = Requests.options(stableRequest).toBuilder()
                 .clearRequestId()

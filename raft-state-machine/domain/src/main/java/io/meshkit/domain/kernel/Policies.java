@@ -1,5 +1,7 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PolicyRequirement;
 import java.util.List;
@@ -59,4 +61,15 @@ public interface Policies {
      */
     @Nullable
     ErrorDetail requestApproval(SortedSet<String> policyIds, CommandContext context);
+
+    /** Resolves the action policies of a caller, which may require a reason, a ticket or an approval. */
+    @FunctionalInterface
+    public interface Source {
+        /**
+         * Returns the caller's policies.
+         *
+         * @param policyRevision the revision of the last policy change, or 0
+         */
+        Policies policiesFor(StoreView view, long policyRevision, Caller caller);
+    }
 }

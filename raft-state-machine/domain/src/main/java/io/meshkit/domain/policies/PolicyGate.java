@@ -1,6 +1,5 @@
 package io.meshkit.domain.policies;
 
-import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.Policies;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.storage.StoreView;
@@ -12,7 +11,7 @@ import io.meshkit.storage.StoreView;
  * <p>The cache is keyed by the revision of the last policy change, so each store needs its own instance. Not
  * thread-safe.
  */
-public final class PolicyGate implements EntryApplier.PolicySource {
+public final class PolicyGate implements Policies.Source {
     private Policies cachedPolicies = Policies.NONE;
     private long cachedRevision;
 

@@ -58,15 +58,6 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     /** The parsed size that a request may always have, however small the memory pool is. */
     private static final long PARSED_BYTES_ALLOWED = 8 << 20;
 
-    /** A request message that has arrived, and is parsed when the service asks for it. */
-    public interface Request<Q> {
-        /** Parses the message, or throws RegistryException to reject the request. */
-        Q parse();
-
-        /** Runs after the message has been delivered to the listener. */
-        default void onDelivered() {}
-    }
-
     private enum State {
         OPEN,
         CLOSED,
@@ -172,7 +163,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         }
     }
 
-    public final void receive(Request<Q> request) {
+    public final void receive(ReceivedMessage<Q> request) {
         if (requestReceived && method.getType().clientSendsOneMessage()) {
             abort(this.invalidRequestError("expected one request message, but got more than one"));
         } else if (events.add(request)) {
@@ -453,7 +444,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         listener = Objects.requireNonNull(handler.startCall(this, headers));
     }
 
-    private void deliver(@Nullable Request<Q> request) {
+    private void deliver(@Nullable ReceivedMessage<Q> request) {
         if (request == null) {
             return;
         }

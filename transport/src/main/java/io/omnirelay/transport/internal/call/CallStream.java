@@ -204,7 +204,7 @@ public final class CallStream {
     private <Q> void receive(AbstractCall<Q, ?> targetCall, MessageReader.Frame frame) {
         int bytes = frame.bytes().length + MESSAGE_OVERHEAD_BYTES;
         backlogBytes.addAndGet(bytes);
-        targetCall.receive(new AbstractCall.Request<Q>() {
+        targetCall.receive(new ReceivedMessage<Q>() {
             @Override
             public Q parse() {
                 return targetCall.parse(

@@ -1,6 +1,5 @@
 package io.omnirelay.transport.internal.call;
 
-import io.omnirelay.transport.internal.call.AbstractCall.Request;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
@@ -24,7 +23,7 @@ final class PendingEvents<Q> {
     }
 
     private final BooleanSupplier isCallClosed;
-    private final Queue<Request<Q>> requests = new ArrayDeque<>(2);
+    private final Queue<ReceivedMessage<Q>> requests = new ArrayDeque<>(2);
     private boolean hasRunner = true;
     private boolean startDue = true;
     private boolean readyDue;
@@ -38,7 +37,7 @@ final class PendingEvents<Q> {
         this.isCallClosed = isCallClosed;
     }
 
-    synchronized boolean add(Request<Q> request) {
+    synchronized boolean add(ReceivedMessage<Q> request) {
         if (!isCallClosed.getAsBoolean()) {
             requests.add(request);
         }
@@ -110,7 +109,7 @@ final class PendingEvents<Q> {
     }
 
     /** Returns the request of a {@link Event#MESSAGE}, or null if it has been dropped since. */
-    synchronized @Nullable Request<Q> takeRequest() {
+    synchronized @Nullable ReceivedMessage<Q> takeRequest() {
         requestedMessages--;
         return requests.poll();
     }
