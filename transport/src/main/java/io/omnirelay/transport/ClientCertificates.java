@@ -18,11 +18,6 @@ public enum ClientCertificates {
         this.label = label;
     }
 
-    /** Returns the value's name in configuration files. */
-    public String label() {
-        return label;
-    }
-
     /** Parses a {@link #label}, or throws IllegalArgumentException if it is unknown. */
     public static ClientCertificates ofLabel(String label) {
         for (ClientCertificates value : values()) {

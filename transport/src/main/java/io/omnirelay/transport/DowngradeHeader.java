@@ -1,7 +1,6 @@
 package io.omnirelay.transport;
 
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Defines the request header (and gRPC metadata key) in which a client states why it fell back from its preferred
@@ -58,13 +57,5 @@ public final class DowngradeHeader {
     /** Returns the metric label for a received value: one of {@link #KNOWN}, or {@link #OTHER}. */
     public static String reason(String headerValue) {
         return KNOWN.contains(headerValue) ? headerValue : OTHER;
-    }
-
-    /** Returns all possible values of the metric label, sorted. */
-    public static Set<String> all() {
-        Set<String> labels = new TreeSet<>(KNOWN);
-        labels.add(UNDECLARED);
-        labels.add(OTHER);
-        return labels;
     }
 }

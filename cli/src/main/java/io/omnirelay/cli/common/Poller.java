@@ -56,11 +56,6 @@ public final class Poller {
         progress.clear();
     }
 
-    /** Clears the progress line, so that a permanent line can be printed. */
-    void clearLine() {
-        progress.clear();
-    }
-
     /** Prints a note without mixing it into the progress line. */
     public void note(String text) {
         progress.clear();

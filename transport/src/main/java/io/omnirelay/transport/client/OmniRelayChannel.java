@@ -6,7 +6,6 @@ import io.netty.channel.ChannelOption;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.TlsSource;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +33,11 @@ public final class OmniRelayChannel {
         private final int port;
         private SharedTls tls = SharedTls.of(new TlsMaterial(null, null, null));
         private @Nullable String authority;
-        private @Nullable Executor executor;
         private @Nullable String userAgent;
         private Duration keepAlive = Duration.ofSeconds(30);
         private Duration connectTimeout = Duration.ofSeconds(10);
         private int messageBytesMax = 16 << 20;
-        private int headerBytesMax = 16 << 10;
+        private static final int HEADER_BYTES_MAX = 16 << 10;
 
         private Builder(String host, int port) {
             this.host = host;
@@ -68,12 +66,6 @@ public final class OmniRelayChannel {
             return this;
         }
 
-        /** Sets the executor for callbacks. Default: gRPC's shared pool. */
-        public Builder executor(Executor value) {
-            this.executor = value;
-            return this;
-        }
-
         /** Sets a prefix for grpc-java's own user agent. Default none. */
         public Builder userAgent(String value) {
             this.userAgent = value;
@@ -98,12 +90,6 @@ public final class OmniRelayChannel {
             return this;
         }
 
-        /** Sets the maximum size of the response headers. Default 16 KiB. */
-        public Builder headerBytesMax(int value) {
-            this.headerBytesMax = value;
-            return this;
-        }
-
         /**
          * Builds the channel, which connects at the first call. The caller must shut it down.
          *
@@ -116,12 +102,9 @@ public final class OmniRelayChannel {
                     .keepAliveTime(keepAlive.toMillis(), TimeUnit.MILLISECONDS)
                     .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS)
                     .maxInboundMessageSize(messageBytesMax)
-                    .maxInboundMetadataSize(headerBytesMax);
+                    .maxInboundMetadataSize(HEADER_BYTES_MAX);
             if (authority != null) {
                 builder.overrideAuthority(authority);
-            }
-            if (executor != null) {
-                builder.executor(executor);
             }
             if (userAgent != null) {
                 builder.userAgent(userAgent);

@@ -4,7 +4,6 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -15,13 +14,13 @@ import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.http.BodyBudget;
 import io.omnirelay.transport.http.ConnectionLimit;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.Http2Floods;
 import io.omnirelay.transport.internal.EstablishedConnections;
 import io.omnirelay.transport.internal.ReflectionServices;
 import io.omnirelay.transport.internal.ResponseCompression;
+import io.omnirelay.transport.internal.call.ClientPools;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -50,36 +49,11 @@ public final class GrpcListener {
         this.connections = connections;
     }
 
-    /** Starts the listener with the manager's unmodified health service. */
-    public static GrpcListener start(
-            EventLoops loops,
-            String host,
-            int port,
-            SslContext tls,
-            TransportLimits limits,
-            TransportEvents events,
-            Collection<ServerServiceDefinition> services,
-            HealthStatusManager health,
-            List<ServerInterceptor> reflectionGuard,
-            Executor executor)
-            throws BindFailedException {
-        return start(
-                loops,
-                host,
-                port,
-                tls,
-                limits,
-                events,
-                services,
-                health.getHealthService().bindService(),
-                reflectionGuard,
-                executor);
-    }
-
     /**
      * Starts the listener.
      *
      * @param port 0 picks a free port
+     * @param pools the memory for requests and streams, which all listeners share
      * @param reflectionGuard interceptors for the reflection service; without any, every client may list the services
      * @throws BindFailedException if the address cannot be bound
      */
@@ -89,34 +63,7 @@ public final class GrpcListener {
             int port,
             SslContext tls,
             TransportLimits limits,
-            TransportEvents events,
-            Collection<ServerServiceDefinition> services,
-            ServerServiceDefinition health,
-            List<ServerInterceptor> reflectionGuard,
-            Executor executor)
-            throws BindFailedException {
-        return start(
-                loops,
-                host,
-                port,
-                tls,
-                limits,
-                new BodyBudget(limits),
-                events,
-                services,
-                health,
-                reflectionGuard,
-                executor);
-    }
-
-    /** Starts the listener with a request memory budget that it shares with other listeners. */
-    public static GrpcListener start(
-            EventLoops loops,
-            String host,
-            int port,
-            SslContext tls,
-            TransportLimits limits,
-            BodyBudget budget,
+            ClientPools pools,
             TransportEvents events,
             Collection<ServerServiceDefinition> services,
             ServerServiceDefinition health,
@@ -135,7 +82,7 @@ public final class GrpcListener {
         Set<Channel> openChannels = ConcurrentHashMap.newKeySet();
         CallScheduler scheduler = CallScheduler.of(executor);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
-                .protocolNegotiator(new TlsNegotiator(tls, limits, budget.pools(), events, scheduler::forHandshake))
+                .protocolNegotiator(new TlsNegotiator(tls, limits, pools, events, scheduler::forHandshake))
                 // The GrpcPortCall interceptor below moves each call from the I/O thread to the executor.
                 .directExecutor()
                 .bossEventLoopGroup(loops.acceptors())

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Advertises HTTP/3 to clients that connect over TCP, by adding an {@code alt-svc} header to every final response (RFC
- * 7838). It does nothing before {@link #advertise} or after {@link #withdraw}. Thread-safe.
+ * 7838). It does nothing before {@link #advertise} . Thread-safe.
  */
 @Sharable
 public final class AltSvc extends ChannelOutboundHandlerAdapter {
@@ -24,10 +24,6 @@ public final class AltSvc extends ChannelOutboundHandlerAdapter {
     /** Starts advertising HTTP/3 on this UDP port. */
     public void advertise(int port) {
         value = "h3=\":" + port + "\"; ma=" + MAX_AGE_S;
-    }
-
-    public void withdraw() {
-        value = null;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.omnirelay.transport.http;
 
-import io.netty.util.AttributeKey;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import java.net.SocketAddress;
 import javax.net.ssl.SSLSession;
@@ -15,7 +14,4 @@ public record ConnectionInfo(
         Protocol protocol,
         SocketAddress remote,
         SocketAddress local,
-        @Nullable SSLSession session) {
-    /** The attribute under which this is stored on the connection's channel. */
-    static final AttributeKey<ConnectionInfo> KEY = AttributeKey.valueOf(ConnectionInfo.class, "info");
-}
+        @Nullable SSLSession session) {}

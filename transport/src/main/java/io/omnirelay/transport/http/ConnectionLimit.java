@@ -5,7 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.internal.connections.ConnectionTable;
 import io.omnirelay.transport.internal.connections.TcpAcceptor;
 
 /**
@@ -15,10 +14,6 @@ import io.omnirelay.transport.internal.connections.TcpAcceptor;
 @Sharable
 public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private final TcpAcceptor acceptor;
-
-    public ConnectionLimit(int connectionsMax, TransportEvents events) {
-        acceptor = new TcpAcceptor(new ConnectionTable(connectionsMax, 0, "connectionsMax", events));
-    }
 
     /** Creates a limit that also enforces {@link TransportLimits#socketsMax} across all listeners on these loops. */
     public ConnectionLimit(TransportLimits limits, EventLoops loops, TransportEvents events) {

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The errors for HTTP requests that are rejected before they are routed. */
-final class HttpErrors {
+public final class HttpErrors {
     private HttpErrors() {}
 
     static Problem bodyTooLarge(TransportLimits limits) {
@@ -23,7 +23,7 @@ final class HttpErrors {
                 "Send less data in one request.");
     }
 
-    static RegistryException overloaded(String message) {
+    public static RegistryException overloaded(String message) {
         return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, OverloadMessages.HINT)
                 .setApplied(Applied.APPLIED_NO)
                 .setRetryDelay(RegistryException.millis(1_000))

@@ -1,6 +1,5 @@
 package io.omnirelay.transport.http;
 
-import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.internal.call.SharedPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,18 +16,9 @@ public final class InFlight {
         this.max = max;
     }
 
-    /** Takes a slot and returns true if one is free. The caller must then call {@link #end}. */
-    public boolean tryBegin() {
-        if (count.incrementAndGet() > max) {
-            count.decrementAndGet();
-            return false;
-        }
-        return true;
-    }
-
     /**
-     * Like {@link #tryBegin()}, but when the server is nearly full, only connections with few requests in flight get a
-     * slot.
+     * Takes a slot and returns true if one is free. When the server is nearly full, only connections with few requests
+     * in flight get one.
      *
      * @param connectionCount the connection's counter of requests in flight; pass it to {@link #end(AtomicLong)}
      *     afterwards
@@ -44,23 +34,5 @@ public final class InFlight {
     public void end(AtomicLong connectionCount) {
         connectionCount.decrementAndGet();
         count.decrementAndGet();
-    }
-
-    /** Takes a slot even if none is free, for a request that had released its slot temporarily. */
-    public void begin() {
-        count.incrementAndGet();
-    }
-
-    public void end() {
-        count.decrementAndGet();
-    }
-
-    public int count() {
-        return count.get();
-    }
-
-    /** Returns the error for a request that got no slot. */
-    public static RegistryException overloaded(String message) {
-        return HttpErrors.overloaded(message);
     }
 }

@@ -18,6 +18,7 @@ import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.ClientConnection;
+import io.omnirelay.transport.internal.call.ClientPools;
 import io.omnirelay.transport.internal.call.StreamResets;
 import java.util.Arrays;
 import java.util.concurrent.ScheduledFuture;
@@ -37,7 +38,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     private static final byte[] EMPTY = {};
 
     private final TransportLimits limits;
-    private final BodyBudget budget;
+    private final ClientPools pools;
     private final ExchangeHandler handler;
     private final ConnectionInfo connection;
     /** Called if the response is complete before the request is, to stop the client from sending the rest. */
@@ -53,12 +54,12 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
 
     RequestAssembler(
             TransportLimits limits,
-            BodyBudget budget,
+            ClientPools pools,
             ExchangeHandler handler,
             ConnectionInfo connection,
             Consumer<ChannelHandlerContext> onEarlyResponse) {
         this.limits = limits;
-        this.budget = budget;
+        this.pools = pools;
         this.handler = handler;
         this.connection = connection;
         this.onEarlyResponse = onEarlyResponse;
@@ -88,7 +89,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
                 ctx,
                 head,
                 limits,
-                ClientConnection.of(connectionChannel, budget.pools()),
+                ClientConnection.of(connectionChannel, pools),
                 () -> onEarlyResponse.accept(ctx),
                 this::onEvicted);
         exchange = newExchange;

@@ -20,14 +20,14 @@ public final class RequestStreams {
     private final TransportLimits limits;
     private final ExchangeHandler exchangeHandler;
     private final StreamProtocol streamProtocol;
-    private final BodyBudget budget;
+    private final ClientPools pools;
 
     public RequestStreams(
-            TransportLimits limits, BodyBudget budget, ExchangeHandler exchangeHandler, StreamProtocol streamProtocol) {
+            TransportLimits limits, ClientPools pools, ExchangeHandler exchangeHandler, StreamProtocol streamProtocol) {
         this.limits = limits;
         this.exchangeHandler = exchangeHandler;
         this.streamProtocol = streamProtocol;
-        this.budget = budget;
+        this.pools = pools;
     }
 
     /**
@@ -42,13 +42,13 @@ public final class RequestStreams {
 
     /** Returns the memory pools in which the listeners reserve memory for their clients. For internal use only. */
     public ClientPools pools() {
-        return budget.pools();
+        return pools;
     }
 
     /** Returns a handler for a whole HTTP/1.1 connection, which cannot carry gRPC. */
     ChannelHandler http1Handler(ConnectionInfo connection) {
         // No callback is needed, because Http1Gate closes the connection if a response precedes the end of its request.
-        return new RequestAssembler(limits, budget, exchangeHandler, connection, ctx -> {});
+        return new RequestAssembler(limits, pools, exchangeHandler, connection, ctx -> {});
     }
 
     /** Waits for the request headers, and then replaces itself with the handler for that kind of request. */
@@ -68,7 +68,7 @@ public final class RequestStreams {
                 selectedHandler = streamProtocol.handler(connection, onEarlyResponse);
                 ctx.channel().config().setAutoRead(false);
             } else {
-                selectedHandler = new RequestAssembler(limits, budget, exchangeHandler, connection, onEarlyResponse);
+                selectedHandler = new RequestAssembler(limits, pools, exchangeHandler, connection, onEarlyResponse);
             }
             ChannelPipeline pipeline = ctx.pipeline();
             pipeline.addAfter(ctx.name(), null, selectedHandler);

@@ -72,11 +72,6 @@ public final class PolicyGate implements ServerInterceptor {
         return new EndReporter<>(next.startCall(call, headers), way);
     }
 
-    /** Wraps the route so that the policy for its path is enforced. */
-    public Route guarded(Route route) {
-        return guarded(route, route.path());
-    }
-
     /** Wraps the route so that the policy for the named endpoint is enforced. */
     public Route guarded(Route route, String endpoint) {
         return new Route(route.path(), route.methods(), request -> {

@@ -96,10 +96,6 @@ final class HttpRuleBinding {
         return method;
     }
 
-    Descriptors.MethodDescriptor descriptor() {
-        return descriptor;
-    }
-
     HttpBinding http() {
         return httpBinding;
     }

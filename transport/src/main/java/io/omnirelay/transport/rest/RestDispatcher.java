@@ -16,6 +16,7 @@ import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.Exchange;
 import io.omnirelay.transport.http.ExchangeHandler;
+import io.omnirelay.transport.http.HttpErrors;
 import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.http.RequestHead;
 import io.omnirelay.transport.internal.OverloadMessages;
@@ -351,6 +352,6 @@ public final class RestDispatcher implements ExchangeHandler {
     }
 
     private static Problem overloaded(String message) {
-        return Problem.of(InFlight.overloaded(message), "", "");
+        return Problem.of(HttpErrors.overloaded(message), "", "");
     }
 }

@@ -16,7 +16,6 @@ import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.grpc.GrpcListener;
 import io.omnirelay.transport.grpc.bridge.GrpcBridge;
 import io.omnirelay.transport.http.AltSvc;
-import io.omnirelay.transport.http.BodyBudget;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.HttpsListener;
 import io.omnirelay.transport.http.InFlight;
@@ -24,6 +23,7 @@ import io.omnirelay.transport.http.RequestStreams;
 import io.omnirelay.transport.http3.Http3Listener;
 import io.omnirelay.transport.http3.Http3Options;
 import io.omnirelay.transport.internal.ReflectionServices;
+import io.omnirelay.transport.internal.call.ClientPools;
 import io.omnirelay.transport.rest.RestDispatcher;
 import io.omnirelay.transport.session.SessionService;
 import io.omnirelay.transport.tls.ListenerTls;
@@ -341,7 +341,7 @@ public final class OmniRelayServer implements AutoCloseable {
             ListenerTls listenerTls = new ListenerTls(
                     material, clientCertificateModes, http3.enabled() && Http3Listener.unavailability() == null);
             HealthStatusManager health = new HealthStatusManager();
-            BodyBudget bodyBudget = new BodyBudget(limits);
+            ClientPools pools = ClientPools.of(limits.requestBodyBytesInFlightMax(), limits.streamBytesMax());
             SessionService sessionService =
                     sessions ? new SessionService(services, limits, events, callExecutor) : null;
             List<ServerServiceDefinition> grpcServices = new ArrayList<>(services);
@@ -360,9 +360,9 @@ public final class OmniRelayServer implements AutoCloseable {
                     new RestDispatcher(services, routes, limits, inFlight, cors, events, callExecutor);
             RequestStreams streams = new RequestStreams(
                     limits,
-                    bodyBudget,
+                    pools,
                     restDispatcher,
-                    new GrpcBridge(httpsGrpcServices, limits, inFlight, bodyBudget, events, callExecutor));
+                    new GrpcBridge(httpsGrpcServices, limits, inFlight, pools, events, callExecutor));
             AltSvc altSvc = new AltSvc();
             EventLoops loops = new EventLoops();
             HttpsListener https = null;
@@ -382,7 +382,7 @@ public final class OmniRelayServer implements AutoCloseable {
                         grpcPort,
                         listenerTls.grpc(),
                         limits,
-                        bodyBudget,
+                        pools,
                         events,
                         grpcServices,
                         healthChecks,

@@ -17,7 +17,7 @@ import io.omnirelay.session.v1.SessionHeader;
 import io.omnirelay.session.v1.SessionSettings;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.http.InFlight;
+import io.omnirelay.transport.http.HttpErrors;
 import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.ResponseErrors;
 import io.omnirelay.transport.internal.call.CallStream;
@@ -253,7 +253,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             inFlight = calls.size();
         }
         if (inFlight >= limits.sessionCallsMax()) {
-            return InFlight.overloaded("more than " + limits.sessionCallsMax()
+            return HttpErrors.overloaded("more than " + limits.sessionCallsMax()
                     + " calls are in flight on this session (limits.session-calls-max)");
         }
         return null;
@@ -271,7 +271,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         boolean fits = memoryClaim.tryAdd(request.getSerializedSize() + headerBytes);
         if (!fits || !service.inFlight().tryBegin(clientConnection.callsInFlight())) {
             memoryClaim.close();
-            StatusRuntimeException error = Errors.toGrpc(InFlight.overloaded(
+            StatusRuntimeException error = Errors.toGrpc(HttpErrors.overloaded(
                     fits ? OverloadMessages.TOO_MANY_REQUESTS : OverloadMessages.NO_REQUEST_MEMORY));
             enqueue(SessionServerCall.buildAnswer(request.getId(), error.getStatus(), error.getTrailers()));
             return;

@@ -91,11 +91,6 @@ public final class SessionService {
         List.copyOf(sessions).forEach(ServerSession::drain);
     }
 
-    /** Returns the number of open sessions. */
-    public int open() {
-        return sessions.size();
-    }
-
     void onSessionEnded(ServerSession session) {
         sessions.remove(session);
     }

@@ -14,8 +14,6 @@ import java.util.function.Predicate;
  * @param isServing whether a majority of the voters is ready
  */
 public record StartupOutcome(List<StartupState> nodeStates, int voters, boolean isServing) {
-    /** The exit code if a node failed, or is still starting while the others serve. */
-    static final int EXIT_INCOMPLETE = 1;
 
     static StartupOutcome of(List<StartupState> nodeStates, QuorumView view) {
         return new StartupOutcome(nodeStates, view.voters(), view.ready());

@@ -114,11 +114,6 @@ public final class Outcomes {
         return of(findResultField(handler, outcome).encoded(), outcome.getRevision());
     }
 
-    /** Returns the result of an outcome that is not a rejection. */
-    public static MutationResult result(CommandHandler<?> handler, CommandOutcome outcome) {
-        return parseResult(findResultField(handler, outcome));
-    }
-
     private static WireField findResultField(CommandHandler<?> handler, CommandOutcome outcome) {
         int resultFieldNumber =
                 resultField(handler.responsePrototype().getDescriptorForType()).getNumber();

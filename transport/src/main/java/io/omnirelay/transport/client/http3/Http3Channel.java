@@ -13,7 +13,6 @@ import io.omnirelay.transport.http3.Http3Options;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -133,15 +132,13 @@ public final class Http3Channel extends ManagedChannel {
         private final int port;
         private SharedTls tls = SharedTls.of(new TlsMaterial(null, null, null));
         private @Nullable String authority;
-        private @Nullable Executor executor;
         private @Nullable String userAgent;
         private Duration connectTimeout = Duration.ofSeconds(5);
         private Duration idleTimeout = Duration.ofSeconds(30);
         private Duration silenceTimeout = Duration.ofSeconds(5);
         private int messageBytesMax = 16 << 20;
-        private int headerBytesMax = 16 << 10;
+        private static final int HEADER_BYTES_MAX = 16 << 10;
         private int callsWaitingMax = 10_000;
-        private int streamWindowBytes = Http3Options.defaults().streamWindowBytes();
         private long connectionWindowBytes = Http3Options.defaults().connectionWindowBytes();
 
         private Builder(String host, int port) {
@@ -168,12 +165,6 @@ public final class Http3Channel extends ManagedChannel {
         /** Sets the name that the server's certificate must contain, if it differs from the host. */
         public Builder overrideAuthority(String value) {
             this.authority = value;
-            return this;
-        }
-
-        /** Sets the executor for callbacks. Default: a pool of daemon threads that all channels share. */
-        public Builder executor(Executor value) {
-            this.executor = value;
             return this;
         }
 
@@ -210,22 +201,9 @@ public final class Http3Channel extends ManagedChannel {
             return this;
         }
 
-        /** Sets the maximum size of the response headers. Default 16 KiB. */
-        public Builder headerBytesMax(int value) {
-            this.headerBytesMax = value;
-            return this;
-        }
-
         /** Sets how many calls may wait for a connection or a stream; further ones fail. Default 10,000. */
         public Builder callsWaitingMax(int value) {
             this.callsWaitingMax = value;
-            return this;
-        }
-
-        /** Sets the initial flow-control windows per stream and per connection. Default 256 KiB and 4 MiB. */
-        public Builder windows(int streamBytes, int connectionBytes) {
-            this.streamWindowBytes = streamBytes;
-            this.connectionWindowBytes = connectionBytes;
             return this;
         }
 
@@ -252,15 +230,15 @@ public final class Http3Channel extends ManagedChannel {
                     authority == null ? host + ":" + port : authority,
                     authority == null ? host : authority,
                     tls.quic(),
-                    executor == null ? ClientLoops.callbacks() : executor,
+                    ClientLoops.callbacks(),
                     (userAgent == null ? "" : userAgent + " ") + "omnirelay-http3",
                     connectTimeout,
                     idleTimeout,
                     silenceTimeout,
                     messageBytesMax,
-                    headerBytesMax,
+                    HEADER_BYTES_MAX,
                     callsWaitingMax,
-                    streamWindowBytes,
+                    Http3Options.defaults().streamWindowBytes(),
                     connectionWindowBytes));
         }
     }

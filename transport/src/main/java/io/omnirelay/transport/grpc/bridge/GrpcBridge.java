@@ -9,10 +9,10 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
-import io.omnirelay.transport.http.BodyBudget;
 import io.omnirelay.transport.http.ConnectionInfo;
 import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.http.StreamProtocol;
+import io.omnirelay.transport.internal.call.ClientPools;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class GrpcBridge implements StreamProtocol {
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     private final TransportLimits limits;
     private final InFlight inFlight;
-    private final BodyBudget budget;
+    private final ClientPools pools;
     private final TransportEvents events;
     private final Executor executor;
 
@@ -44,12 +44,12 @@ public final class GrpcBridge implements StreamProtocol {
             Collection<ServerServiceDefinition> services,
             TransportLimits limits,
             InFlight inFlight,
-            BodyBudget budget,
+            ClientPools pools,
             TransportEvents events,
             Executor executor) {
         this.limits = limits;
         this.inFlight = inFlight;
-        this.budget = budget;
+        this.pools = pools;
         this.events = events;
         this.executor = executor;
         for (ServerServiceDefinition service : services) {
@@ -85,8 +85,8 @@ public final class GrpcBridge implements StreamProtocol {
         return inFlight;
     }
 
-    BodyBudget budget() {
-        return budget;
+    ClientPools pools() {
+        return pools;
     }
 
     TransportEvents events() {

@@ -33,7 +33,7 @@ import io.omnirelay.transport.grpc.wire.GrpcHeaders;
 import io.omnirelay.transport.grpc.wire.GrpcTimeout;
 import io.omnirelay.transport.grpc.wire.LoopQueue;
 import io.omnirelay.transport.http.ConnectionInfo;
-import io.omnirelay.transport.http.InFlight;
+import io.omnirelay.transport.http.HttpErrors;
 import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.CallStream;
 import io.omnirelay.transport.internal.call.ClientConnection;
@@ -111,7 +111,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
     public void handlerAdded(ChannelHandlerContext context) {
         ctx = context;
         writeQueue = new LoopQueue(context.channel().eventLoop(), context::flush);
-        input = new CallStream(context.channel().parent(), bridge.budget().pools(), bridge.limits(), this);
+        input = new CallStream(context.channel().parent(), bridge.pools(), bridge.limits(), this);
     }
 
     /** Runs a task on the event loop, in submission order. Thread-safe. */
@@ -224,7 +224,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
             String message = OverloadMessages.TOO_MANY_REQUESTS;
             call.abort(
                     call.getMethodDescriptor().getType().clientSendsOneMessage()
-                            ? Errors.toGrpc(InFlight.overloaded(message))
+                            ? Errors.toGrpc(HttpErrors.overloaded(message))
                             : call.overloadedError(message));
         }
     }

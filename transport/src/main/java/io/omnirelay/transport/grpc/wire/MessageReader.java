@@ -106,11 +106,6 @@ public final class MessageReader {
         return frame;
     }
 
-    /** Returns the size of the buffered messages, including a partial one. */
-    public long bufferedBytes() {
-        return bufferedBytes;
-    }
-
     /** Returns the memory allocated for the partial message. */
     public int partialCapacity() {
         return message == null ? 0 : message.length;

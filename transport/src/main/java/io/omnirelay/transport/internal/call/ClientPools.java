@@ -1,7 +1,5 @@
 package io.omnirelay.transport.internal.call;
 
-import io.omnirelay.transport.TransportLimits;
-
 /**
  * The two memory pools that bound what one server holds on behalf of its clients, across all its ports. When a pool is
  * nearly full, it evicts (aborts) streams of the connections that use the most.
@@ -10,10 +8,6 @@ import io.omnirelay.transport.TransportLimits;
  * @param streams the pool for open streams, their headers, and unread output that the service does not limit itself
  */
 public record ClientPools(SharedPool requests, SharedPool streams) {
-    /** Returns the default size of each pool, which is an eighth of the heap. */
-    public static long defaultBytes() {
-        return TransportLimits.builder().build().streamBytesMax();
-    }
 
     public static ClientPools of(long requestBytesMax, long streamBytesMax) {
         // Running requests cannot be evicted, so one connection may use only half of the request pool.
