@@ -59,7 +59,7 @@ public final class ConsulCommand implements Callable<Integer> {
         Path context = RunningQuorum.find(quorum.context).file();
         SampleFile file = SampleFile.inDirectory(out, "consul.json");
         List<AgentSample> samples = new ArrayList<>();
-        options.stdout().println(AgentSample.HEADING);
+        options.stdout().println(AgentSample.TABLE.toText(List.of()));
         for (String system : consul == null ? List.of("meshkit") : List.of("meshkit", "consul")) {
             try (AgentPair agents = new AgentPair(system, basePort, out)) {
                 if (consul != null && system.equals("consul")) {
@@ -71,7 +71,7 @@ public final class ConsulCommand implements Callable<Integer> {
                 }
                 samples.add(new BlockingQueryBenchmark(agents, services, queries).run(changes));
             }
-            options.stdout().println(samples.getLast().formatRow());
+            options.stdout().println(AgentSample.TABLE.toLine(samples.getLast()));
             file.save(samples);
         }
         options.stdout().println("Everything: " + file.path());

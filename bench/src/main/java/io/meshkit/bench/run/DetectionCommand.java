@@ -101,8 +101,7 @@ public final class DetectionCommand implements Callable<Integer> {
             file.save(results);
             DurableFiles.deleteTree(directory);
         }
-        options.stdout().println(DetectionResult.HEADING);
-        results.forEach(result -> options.stdout().println(result.formatRow()));
+        options.stdout().println(DetectionResult.TABLE.toText(results));
         options.stdout().println("Everything: " + file.path());
         return 0;
     }

@@ -106,11 +106,11 @@ public final class XdsCommand implements Callable<Integer> {
         try (MeshKitClient client = runningQuorum.client(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)));
                 XdsFanOut fanOut = new XdsFanOut(client, target, services, streams)) {
             fanOut.registerPeers(endpoints, options.progress());
-            options.stdout().println(XdsSample.HEADING);
+            options.stdout().println(XdsSample.TABLE.toText(List.of()));
             for (int servicesPerStream : subscriptionCounts) {
                 for (boolean delta : List.of(false, true)) {
                     samples.add(fanOut.run(delta, servicesPerStream, changes, rate));
-                    options.stdout().println(samples.getLast().formatRow());
+                    options.stdout().println(XdsSample.TABLE.toLine(samples.getLast()));
                     file.save(samples);
                 }
             }

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.meshkit.jepsen.report.Report;
 import io.meshkit.process.Conditions;
-import io.meshkit.report.Markdown;
+import io.meshkit.report.ResultTable;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import java.io.IOException;
@@ -35,7 +35,8 @@ final class Matrix {
                 "each workload alone, up to %d faults in turn in one run; a cell counts the operations of its run"),
         /** All workloads run at the same time. */
         TOGETHER(
-                "one run per fault, in which all workloads share the rate at the same time; a cell is the verdict of its"
+                "one run per fault, in which all workloads share the rate at the same time; a cell is the verdict"
+                        + " of its"
                         + " own workload's checkers and of what concerns the whole run",
                 "all workloads at the same time, up to %d faults in turn in one run; a cell counts the operations of"
                         + " its workload in that run");
@@ -232,23 +233,20 @@ final class Matrix {
 
     /** Formats a row per fault and a column per workload, followed by the reasons for pairs that are not valid. */
     String toMarkdown() {
-        List<String> columns = new ArrayList<>(List.of("fault"));
-        columns.addAll(workloads);
-        StringBuilder table = new StringBuilder(caption + ".\n\n" + Markdown.header(columns.size(), columns));
-        for (String nemesis : nemeses) {
-            List<String> row = new ArrayList<>(List.of("`" + nemesis + "`"));
-            for (String workload : workloads) {
-                row.add(cells.stream()
-                        .filter(cell -> cell.workload().equals(workload)
-                                && cell.nemesis().equals(nemesis))
-                        .map(cell -> cell.total() > 0
-                                ? cell.verdict() + ", " + cell.ok() + "/" + cell.total()
-                                : cell.verdict())
-                        .findFirst()
-                        .orElse("not run"));
-            }
-            table.append(Markdown.row(row));
+        ResultTable<String> verdicts = new ResultTable<String>().text("fault", nemesis -> "`" + nemesis + "`");
+        for (String workload : workloads) {
+            verdicts.text(
+                    workload,
+                    nemesis -> cells.stream()
+                            .filter(cell -> cell.workload().equals(workload)
+                                    && cell.nemesis().equals(nemesis))
+                            .map(cell -> cell.total() > 0
+                                    ? cell.verdict() + ", " + cell.ok() + "/" + cell.total()
+                                    : cell.verdict())
+                            .findFirst()
+                            .orElse("not run"));
         }
+        StringBuilder table = new StringBuilder(caption + ".\n\n" + verdicts.toMarkdown(nemeses));
         List<Cell> cellsWithReason =
                 cells.stream().filter(cell -> !cell.reason().isEmpty()).toList();
         if (!cellsWithReason.isEmpty()) {

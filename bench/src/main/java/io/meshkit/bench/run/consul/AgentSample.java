@@ -1,6 +1,6 @@
 package io.meshkit.bench.run.consul;
 
-import java.util.Locale;
+import io.meshkit.report.ResultTable;
 
 /**
  * One system's result in {@code omnirelay bench consul}.
@@ -17,18 +17,13 @@ public record AgentSample(
         double p99Ms,
         double maxMs,
         long peakRssMib) {
-    public static final String HEADING = "system   deliveries  needless  p50 ms  p99 ms  max ms  peak RSS MiB";
 
-    public String formatRow() {
-        return String.format(
-                Locale.ROOT,
-                "%-8s %10d %9d %7.1f %7.1f %7.1f %13d",
-                system,
-                deliveries,
-                needlessReturns,
-                p50Ms,
-                p99Ms,
-                maxMs,
-                peakRssMib);
-    }
+    public static final ResultTable<AgentSample> TABLE = new ResultTable<AgentSample>()
+            .text("system", AgentSample::system)
+            .count("deliveries", AgentSample::deliveries)
+            .count("needless", AgentSample::needlessReturns)
+            .number("p50 ms", "%.1f", AgentSample::p50Ms)
+            .number("p99 ms", "%.1f", AgentSample::p99Ms)
+            .number("max ms", "%.1f", AgentSample::maxMs)
+            .count("peak RSS MiB", AgentSample::peakRssMib);
 }

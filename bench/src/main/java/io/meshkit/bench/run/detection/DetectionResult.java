@@ -1,9 +1,9 @@
 package io.meshkit.bench.run.detection;
 
 import io.meshkit.bench.run.loop.Median;
+import io.meshkit.report.ResultTable;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -12,17 +12,19 @@ import java.util.stream.Collectors;
  */
 public record DetectionResult(
         String system, String fault, double medianSeconds, double maxSeconds, List<Double> seconds) {
-    public static final String HEADING = "system   fault        median s   max s  samples";
+
+    public static final ResultTable<DetectionResult> TABLE = new ResultTable<DetectionResult>()
+            .text("system", DetectionResult::system)
+            .text("fault", DetectionResult::fault)
+            .number("median s", "%.1f", DetectionResult::medianSeconds)
+            .number("max s", "%.1f", DetectionResult::maxSeconds)
+            .text(
+                    "samples",
+                    result -> result.seconds.stream()
+                            .map(sample -> ResultTable.format("%.1f", sample))
+                            .collect(Collectors.joining(" ")));
 
     static DetectionResult of(String system, Fault fault, List<Double> seconds) {
         return new DetectionResult(system, fault.label(), Median.of(seconds), Collections.max(seconds), seconds);
-    }
-
-    public String formatRow() {
-        String samples = seconds.stream()
-                .map(sample -> String.format(Locale.ROOT, "%.1f", sample))
-                .collect(Collectors.joining(" "));
-        return String.format(
-                Locale.ROOT, "%-8s %-12s %8.1f %7.1f  %s", system, fault, medianSeconds, maxSeconds, samples);
     }
 }

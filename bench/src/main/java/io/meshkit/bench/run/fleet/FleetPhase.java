@@ -1,7 +1,6 @@
 package io.meshkit.bench.run.fleet;
 
-import java.util.List;
-import java.util.Locale;
+import io.meshkit.report.ResultTable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,49 +34,23 @@ public record FleetPhase(
         @Nullable Double p99Ms,
         String leader) {
 
-    public static final List<String> HEADINGS = List.of(
-            "fleet",
-            "phase",
-            "seconds",
-            "node cores",
-            "client cores",
-            "MiB",
-            "failed calls",
-            "late",
-            "lost",
-            "notified",
-            "p50 ms",
-            "p99 ms",
-            "leader");
+    public static final ResultTable<FleetPhase> TABLE = new ResultTable<FleetPhase>()
+            .text("fleet", FleetPhase::system)
+            .text(
+                    "phase",
+                    row -> row.unregistered == 0 ? row.phase : row.phase + " (" + row.unregistered + " not registered)")
+            .number("seconds", "%.1f", FleetPhase::seconds)
+            .number("node cores", "%.2f", FleetPhase::nodesCores)
+            .number("client cores", "%.2f", FleetPhase::clientCores)
+            .count("MiB", row -> row.rssBytes >> 20)
+            .count("failed calls", FleetPhase::failedCalls)
+            .count("late", FleetPhase::lateKeepAlives)
+            .count("lost", FleetPhase::lostLeases)
+            .text("notified", row -> row.notificationsDue == 0 ? null : row.notified + "/" + row.notificationsDue)
+            .count("p50 ms", FleetPhase::p50Ms)
+            .count("p99 ms", FleetPhase::p99Ms)
+            .text("leader", FleetPhase::leader);
 
     public static final String LEGEND = "MiB: the largest node. late: keep-alives without an answer within a TTL after"
             + " the previous one. lost: expired leases.";
-
-    /** Returns this phase as a table row, in the order of {@link #HEADINGS}. */
-    public List<String> cells() {
-        return List.of(
-                system,
-                unregistered == 0 ? phase : phase + " (" + unregistered + " not registered)",
-                formatOrDash("%.1f", seconds),
-                formatOrDash("%.2f", nodesCores),
-                formatOrDash("%.2f", clientCores),
-                Long.toString(rssBytes >> 20),
-                Long.toString(failedCalls),
-                Long.toString(lateKeepAlives),
-                Long.toString(lostLeases),
-                notificationsDue == 0 ? "-" : notified + "/" + notificationsDue,
-                formatOrDash("%.0f", p50Ms),
-                formatOrDash("%.0f", p99Ms),
-                leader);
-    }
-
-    /** Formats cells or headings as a line of a table. */
-    public static String formatRow(List<String> cells) {
-        return String.format(
-                Locale.ROOT, "%-10s %-12s %7s %10s %12s %5s %12s %6s %6s %11s %7s %7s  %s", cells.toArray());
-    }
-
-    private static String formatOrDash(String format, @Nullable Double value) {
-        return value == null ? "-" : String.format(Locale.ROOT, format, value);
-    }
 }

@@ -1,31 +1,31 @@
 package io.meshkit.bench.run.loop;
 
+import io.meshkit.report.ResultTable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The table of {@code bench run --until-warm}, which has the cold figures next to the warm ones. */
-final class ColdAndWarm {
-    static final List<String> HEADINGS = List.of(
-            "system",
-            "work",
-            "outstanding",
-            "cold ops/s",
-            "warm ops/s",
-            "cold ratio",
-            "warm ratio",
-            "cold p50 ms",
-            "warm p50 ms",
-            "cold µs/op",
-            "warm µs/op");
+/** A row of the table of {@code bench run --until-warm}, which has the cold figures next to the warm ones. */
+record ColdAndWarm(
+        Sample cold,
+        Summary warm,
+        @Nullable Double coldRatio,
+        @Nullable Double warmRatio) {
+    static final ResultTable<ColdAndWarm> TABLE = new ResultTable<ColdAndWarm>()
+            .text("system", row -> row.warm.system())
+            .text("work", row -> row.warm.cell().workload().label())
+            .text("outstanding", row -> row.warm.cell().load())
+            .count("cold ops/s", row -> row.cold.stats().perSecond())
+            .count("warm ops/s", row -> row.warm.perSecond())
+            .number("cold ratio", "%.2f", ColdAndWarm::coldRatio)
+            .number("warm ratio", "%.2f", ColdAndWarm::warmRatio)
+            .number("cold p50 ms", "%.2f", row -> row.cold.stats().percentileMs(50))
+            .number("warm p50 ms", "%.2f", row -> row.warm.p50Ms())
+            .count("cold µs/op", row -> row.cold.serverMicrosPerOperation())
+            .count("warm µs/op", row -> row.warm.serverMicros());
 
-    private static final String UNKNOWN = "-";
-
-    private ColdAndWarm() {}
-
-    static List<List<String>> rows(Results results) {
-        List<List<String>> rows = new ArrayList<>();
+    static List<ColdAndWarm> rows(Results results) {
+        List<ColdAndWarm> rows = new ArrayList<>();
         String baseline = baseline(results);
         for (Summary warm : results.summaries()) {
             Sample cold = results.firstWarmupRound(warm.system(), warm.cell());
@@ -34,23 +34,13 @@ final class ColdAndWarm {
             }
             Sample coldBaseline = results.firstWarmupRound(baseline, warm.cell());
             ThroughputRatio warmRatio = ThroughputRatio.compare(results, warm.cell(), warm.system(), baseline);
-            double coldPerSecond = cold.stats().perSecond();
-            rows.add(List.of(
-                    warm.system(),
-                    warm.cell().workload().label(),
-                    warm.cell().load(),
-                    format("%.0f", coldPerSecond),
-                    format("%.0f", warm.perSecond()),
-                    format(
-                            "%.2f",
-                            coldBaseline == null
-                                    ? null
-                                    : coldPerSecond / coldBaseline.stats().perSecond()),
-                    format("%.2f", warmRatio == null ? null : warmRatio.medianRatio()),
-                    format("%.2f", cold.stats().percentileMs(50)),
-                    format("%.2f", warm.p50Ms()),
-                    format("%.0f", cold.serverMicrosPerOperation()),
-                    format("%.0f", warm.serverMicros())));
+            rows.add(new ColdAndWarm(
+                    cold,
+                    warm,
+                    coldBaseline == null
+                            ? null
+                            : cold.stats().perSecond() / coldBaseline.stats().perSecond(),
+                    warmRatio == null ? null : warmRatio.medianRatio()));
         }
         return rows;
     }
@@ -65,18 +55,10 @@ final class ColdAndWarm {
         return notes;
     }
 
-    static String formatRow(List<String> cells) {
-        return String.format(Locale.ROOT, "%-28s %-17s" + " %11s".repeat(HEADINGS.size() - 2), cells.toArray());
-    }
-
     /** Returns the first system that is not the registry, or an empty string if there is none. */
     private static String baseline(Results results) {
         return results.systemNames(/* selectRegistry= */ false).stream()
                 .findFirst()
                 .orElse("");
-    }
-
-    private static String format(String format, @Nullable Double value) {
-        return value == null || !Double.isFinite(value) ? UNKNOWN : String.format(Locale.ROOT, format, value);
     }
 }

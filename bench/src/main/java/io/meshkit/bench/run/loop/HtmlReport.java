@@ -1,11 +1,14 @@
 package io.meshkit.bench.run.loop;
 
+import static io.meshkit.report.ResultTable.format;
+
 import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.systems.Workload;
 import io.meshkit.report.HtmlPage;
 import io.meshkit.report.HtmlPage.StatusCell;
+import io.meshkit.report.ResultTable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -91,55 +94,38 @@ public final class HtmlReport {
                     results.plan().watchers());
         }
         page.chart(BarChart.draw(summaries));
-        page.table(
-                List.of(
-                        "system",
-                        "outstanding",
-                        "per second",
-                        "p50 ms",
-                        "p99 ms",
-                        "p99.9 ms",
-                        "server CPU µs",
-                        "client CPU µs",
-                        "failures"),
-                summaries.stream()
-                        .map(summary -> List.of(
-                                summary.system(),
-                                summary.cell().load(),
-                                format("%,.0f", summary.perSecond()),
-                                formatLatency(summary.p50Ms()),
-                                formatLatency(summary.p99Ms()),
-                                formatLatency(summary.p999Ms()),
-                                formatMicros(summary.serverMicros()),
-                                formatMicros(summary.clientMicros()),
-                                OperationStats.formatErrors(summary.errors())))
-                        .toList());
+        new ResultTable<Summary>()
+                .text("system", Summary::system)
+                .text("outstanding", summary -> summary.cell().load())
+                .number("per second", "%,.0f", Summary::perSecond)
+                .text("p50 ms", summary -> formatLatency(summary.p50Ms()))
+                .text("p99 ms", summary -> formatLatency(summary.p99Ms()))
+                .text("p99.9 ms", summary -> formatLatency(summary.p999Ms()))
+                .number("server CPU µs", "%.1f", Summary::serverMicros)
+                .number("client CPU µs", "%.1f", Summary::clientMicros)
+                .text("failures", summary -> OperationStats.formatErrors(summary.errors()))
+                .addTo(page, summaries);
         addRatioTable(workload);
     }
 
     /** Adds a table of the registry's throughput relative to each other system. */
     private void addRatioTable(Workload workload) {
-        List<String> registrySystems = results.systemNames(true);
-        List<String> otherSystems = results.systemNames(false);
-        if (registrySystems.isEmpty() || otherSystems.isEmpty()) {
-            return;
-        }
-        List<String> headings = new ArrayList<>(List.of("ratio of rates"));
-        List<BenchmarkPlan.Cell> loads = results.plan().cells().stream()
-                .filter(cell -> cell.workload() == workload)
+        record Pair(String registry, String other) {}
+        List<Pair> pairs = results.systemNames(true).stream()
+                .flatMap(registry -> results.systemNames(false).stream().map(other -> new Pair(registry, other)))
                 .toList();
-        loads.forEach(cell -> headings.add(cell.loadHeading()));
-        List<List<Object>> rows = new ArrayList<>();
-        for (String registrySystem : registrySystems) {
-            for (String otherSystem : otherSystems) {
-                List<Object> cells = new ArrayList<>(List.of(registrySystem + " : " + otherSystem));
-                for (BenchmarkPlan.Cell load : loads) {
-                    cells.add(ratioCell(ThroughputRatio.compare(results, load, registrySystem, otherSystem)));
-                }
-                rows.add(cells);
+        ResultTable<Pair> table =
+                new ResultTable<Pair>().text("ratio of rates", pair -> pair.registry() + " : " + pair.other());
+        for (BenchmarkPlan.Cell load : results.plan().cells()) {
+            if (load.workload() == workload) {
+                table.text(
+                        load.loadHeading(),
+                        pair -> ratioCell(ThroughputRatio.compare(results, load, pair.registry(), pair.other())));
             }
         }
-        page.table(headings, rows);
+        if (!pairs.isEmpty()) {
+            table.addTo(page, pairs);
+        }
     }
 
     private void addColdAndWarmSection() {
@@ -148,7 +134,7 @@ public final class HtmlReport {
         }
         page.heading("Cold and warm");
         ColdAndWarm.notes(results).forEach(page::text);
-        page.table(ColdAndWarm.HEADINGS, ColdAndWarm.rows(results));
+        ColdAndWarm.TABLE.addTo(page, ColdAndWarm.rows(results));
     }
 
     private void addRecoveryTimes() {
@@ -174,9 +160,7 @@ public final class HtmlReport {
         }
         page.heading("A fleet of " + results.fleet().getFirst().instances() + " instances");
         page.text(FleetPhase.LEGEND);
-        page.table(
-                FleetPhase.HEADINGS,
-                results.fleet().stream().map(FleetPhase::cells).toList());
+        FleetPhase.TABLE.addTo(page, results.fleet());
     }
 
     private void addTrickleSection() {
@@ -187,9 +171,7 @@ public final class HtmlReport {
         addParagraph(
                 "Single puts at a steady rate. CPU is the nodes' total CPU time, including JIT compilation and idle"
                         + " periods.");
-        page.table(
-                TrickleWindow.HEADINGS,
-                results.trickles().stream().map(TrickleWindow::cells).toList());
+        TrickleWindow.TABLE.addTo(page, results.trickles());
     }
 
     private void addMemorySection() {
@@ -205,9 +187,9 @@ public final class HtmlReport {
                         .toList());
     }
 
-    private static Object ratioCell(@Nullable ThroughputRatio ratio) {
+    private static @Nullable StatusCell ratioCell(@Nullable ThroughputRatio ratio) {
         if (ratio == null) {
-            return "–";
+            return null;
         }
         // The cell is marked as a good result if the registry is faster.
         return new StatusCell(
@@ -219,14 +201,6 @@ public final class HtmlReport {
     private String formatLatency(double ms) {
         double roundTrips = results.roundTrips(ms);
         return format("%.2f", ms) + (Double.isFinite(roundTrips) ? format(" (%.2f round trips)", roundTrips) : "");
-    }
-
-    private static String formatMicros(@Nullable Double micros) {
-        return micros == null ? "–" : format("%.1f", micros);
-    }
-
-    private static String format(String format, double value) {
-        return Double.isFinite(value) ? String.format(Locale.ROOT, format, value) : "–";
     }
 
     private void addParagraph(String format, Object... values) {

@@ -3,53 +3,25 @@ package io.meshkit.bench.run.loop;
 import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.KernelCounts;
+import io.meshkit.report.ResultTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Formats the results of {@code bench run} as plain-text tables for the terminal: throughput and latency, recovery
  * times, kernel counters, and the trickle (low-rate puts) and fleet (many simulated instances) workloads if they ran.
  */
 public final class TextReport {
-    private static final String HEADER = "system                       work              outstanding"
-            + "       ops/s    p50 ms    p95 ms    p99 ms  p99.9 ms%s  server"
-            + " µs/op  client µs/op  others  retries  errors";
-
-    private static final String COUNTS_HEADER = "system                       work              outstanding"
-            + "  read+write calls/op  context switches/op  written bytes/op"
-            + "  machine's packets/op";
 
     private TextReport() {}
 
     public static String format(Results results) {
         List<String> lines = new ArrayList<>();
         if (!results.summaries().isEmpty()) {
-            // A summary covers one system and one "cell": a workload at a fixed number of outstanding calls.
-            lines.add(String.format(Locale.ROOT, HEADER, results.hasRoundTripTime() ? "   p50 RTT   p99 RTT" : ""));
-        }
-        for (Summary summary : results.summaries()) {
-            lines.add(String.format(
-                            Locale.ROOT,
-                            "%-28s %-17s %11s %11.0f %9.2f %9.2f %9.2f %9.2f%s  %12s  %12s %7.2f %8d  %s",
-                            summary.system(),
-                            summary.cell().workload().label(),
-                            summary.cell().load(),
-                            summary.perSecond(),
-                            summary.p50Ms(),
-                            summary.p95Ms(),
-                            summary.p99Ms(),
-                            summary.p999Ms(),
-                            formatRoundTrips(results, summary),
-                            formatMicros(summary.serverMicros()),
-                            formatMicros(summary.clientMicros()),
-                            summary.othersCores(),
-                            summary.retries(),
-                            OperationStats.formatErrors(summary.errors()))
-                    .stripTrailing());
+            lines.add(summaryTable(results).toText(results.summaries()));
         }
         results.recoveryTimesMs()
                 .forEach((key, timesMs) -> lines.add(String.format(
@@ -61,22 +33,22 @@ public final class TextReport {
                         timesMs.stream()
                                 .map(ms -> String.format(Locale.ROOT, "%,.0f", ms))
                                 .toList())));
-        lines.addAll(kernelCountsTable(results));
+        List<Summary> counted = results.summaries().stream()
+                .filter(summary -> operations(results, summary) > 0
+                        && !kernelCounts(results, summary).equals(KernelCounts.NONE))
+                .toList();
+        if (!counted.isEmpty()) {
+            lines.add("\n" + kernelCountsTable(results).toText(counted));
+        }
         if (!results.warmUps().isEmpty()) {
-            lines.add("");
-            lines.add(ColdAndWarm.formatRow(ColdAndWarm.HEADINGS));
-            ColdAndWarm.rows(results).forEach(row -> lines.add(ColdAndWarm.formatRow(row)));
+            lines.add("\n" + ColdAndWarm.TABLE.toText(ColdAndWarm.rows(results)));
             lines.addAll(ColdAndWarm.notes(results));
         }
         if (!results.trickles().isEmpty()) {
-            lines.add("");
-            lines.add(TrickleWindow.formatRow(TrickleWindow.HEADINGS));
-            results.trickles().forEach(window -> lines.add(TrickleWindow.formatRow(window.cells())));
+            lines.add("\n" + TrickleWindow.TABLE.toText(results.trickles()));
         }
         if (!results.fleet().isEmpty()) {
-            lines.add("");
-            lines.add(FleetPhase.formatRow(FleetPhase.HEADINGS));
-            results.fleet().forEach(phase -> lines.add(FleetPhase.formatRow(phase.cells())));
+            lines.add("\n" + FleetPhase.TABLE.toText(results.fleet()));
             lines.add(FleetPhase.LEGEND);
         }
         lines.add("");
@@ -111,46 +83,59 @@ public final class TextReport {
         return String.join("\n", lines) + "\n";
     }
 
-    /** Returns a table of the nodes' kernel counters per operation over all rounds, or no lines if unknown. */
-    private static List<String> kernelCountsTable(Results results) {
-        List<String> lines = new ArrayList<>();
-        for (Summary summary : results.summaries()) {
-            List<Sample> rounds = results.rounds(summary.system(), summary.cell());
-            KernelCounts counts =
-                    rounds.stream().map(Sample::kernelCounts).reduce(KernelCounts.NONE, KernelCounts::plus);
-            double operations = (double) rounds.stream()
-                    .mapToLong(round -> round.stats().operations())
-                    .sum();
-            if (operations > 0 && !counts.equals(KernelCounts.NONE)) {
-                lines.add(String.format(
-                        Locale.ROOT,
-                        "%-28s %-17s %11s %20.2f %20.2f %17.0f %21.2f",
-                        summary.system(),
-                        summary.cell().workload().label(),
-                        summary.cell().load(),
-                        counts.ioCalls() / operations,
-                        counts.contextSwitches() / operations,
-                        counts.writtenBytes() / operations,
-                        counts.packets() / operations));
-            }
-        }
-        if (!lines.isEmpty()) {
-            lines.addAll(0, List.of("", COUNTS_HEADER));
-        }
-        return lines;
+    /** Returns the first columns of a table with a row for each system, workload and number of outstanding calls. */
+    private static ResultTable<Summary> cellColumns() {
+        return new ResultTable<Summary>()
+                .text("system", Summary::system)
+                .text("work", summary -> summary.cell().workload().label())
+                .text("outstanding", summary -> summary.cell().load());
     }
 
-    private static String formatRoundTrips(Results results, Summary summary) {
-        return results.hasRoundTripTime()
-                ? String.format(
-                        Locale.ROOT,
-                        " %9.2f %9.2f",
-                        results.roundTrips(summary.p50Ms()),
-                        results.roundTrips(summary.p99Ms()))
-                : "";
+    private static ResultTable<Summary> summaryTable(Results results) {
+        ResultTable<Summary> table = cellColumns()
+                .count("ops/s", Summary::perSecond)
+                .number("p50 ms", "%.2f", Summary::p50Ms)
+                .number("p95 ms", "%.2f", Summary::p95Ms)
+                .number("p99 ms", "%.2f", Summary::p99Ms)
+                .number("p99.9 ms", "%.2f", Summary::p999Ms);
+        if (results.hasRoundTripTime()) {
+            table.number("p50 RTT", "%.2f", summary -> results.roundTrips(summary.p50Ms()))
+                    .number("p99 RTT", "%.2f", summary -> results.roundTrips(summary.p99Ms()));
+        }
+        return table.number("server µs/op", "%.1f", Summary::serverMicros)
+                .number("client µs/op", "%.1f", Summary::clientMicros)
+                .number("others", "%.2f", Summary::othersCores)
+                .count("retries", Summary::retries)
+                .text("errors", summary -> OperationStats.formatErrors(summary.errors()));
     }
 
-    private static String formatMicros(@Nullable Double micros) {
-        return micros == null ? "-" : String.format(Locale.ROOT, "%.1f", micros);
+    /** Returns a table of the nodes' kernel counters per operation over all rounds. */
+    private static ResultTable<Summary> kernelCountsTable(Results results) {
+        return cellColumns()
+                .number(
+                        "read+write calls/op",
+                        "%.2f",
+                        row -> kernelCounts(results, row).ioCalls() / operations(results, row))
+                .number(
+                        "context switches/op",
+                        "%.2f",
+                        row -> kernelCounts(results, row).contextSwitches() / operations(results, row))
+                .count("written bytes/op", row -> kernelCounts(results, row).writtenBytes() / operations(results, row))
+                .number(
+                        "machine's packets/op",
+                        "%.2f",
+                        row -> kernelCounts(results, row).packets() / operations(results, row));
+    }
+
+    private static KernelCounts kernelCounts(Results results, Summary summary) {
+        return results.rounds(summary.system(), summary.cell()).stream()
+                .map(Sample::kernelCounts)
+                .reduce(KernelCounts.NONE, KernelCounts::plus);
+    }
+
+    private static double operations(Results results, Summary summary) {
+        return results.rounds(summary.system(), summary.cell()).stream()
+                .mapToDouble(round -> round.stats().operations())
+                .sum();
     }
 }

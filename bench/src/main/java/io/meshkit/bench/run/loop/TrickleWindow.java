@@ -2,9 +2,8 @@ package io.meshkit.bench.run.loop;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
+import io.meshkit.report.ResultTable;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
 
 /**
  * One measurement interval of the trickle workload, which sends single puts at a low, fixed rate to a system that has
@@ -15,25 +14,15 @@ import java.util.Locale;
  */
 public record TrickleWindow(
         String system, int perSecond, Duration endOffset, OperationStats stats, long nodesCpuNanos) {
-    static final List<String> HEADINGS =
-            List.of("trickle", "puts/s", "until s", "p50 ms", "p99 ms", "CPU ms/put", "errors");
 
-    /** Returns the table cells that match {@link #HEADINGS}. */
-    public List<String> cells() {
-        return List.of(
-                system,
-                Integer.toString(perSecond),
-                Long.toString(endOffset.toSeconds()),
-                formatOrDash(stats.percentileMs(50)),
-                formatOrDash(stats.percentileMs(99)),
-                formatOrDash(cpuMsPerPut()),
-                OperationStats.formatErrors(stats.errors()));
-    }
-
-    /** Formats cells or headings as a line of a table. */
-    public static String formatRow(List<String> cells) {
-        return String.format(Locale.ROOT, "%-22s %7s %8s %9s %9s %11s  %s", cells.toArray());
-    }
+    public static final ResultTable<TrickleWindow> TABLE = new ResultTable<TrickleWindow>()
+            .text("trickle", TrickleWindow::system)
+            .count("puts/s", TrickleWindow::perSecond)
+            .count("until s", window -> window.endOffset.toSeconds())
+            .number("p50 ms", "%.2f", window -> window.stats.percentileMs(50))
+            .number("p99 ms", "%.2f", window -> window.stats.percentileMs(99))
+            .number("CPU ms/put", "%.2f", TrickleWindow::cpuMsPerPut)
+            .text("errors", window -> OperationStats.formatErrors(window.stats.errors()));
 
     JsonObject toJson() {
         JsonObject json = new JsonObject();
@@ -50,9 +39,5 @@ public record TrickleWindow(
 
     private double cpuMsPerPut() {
         return nodesCpuNanos / 1e6 / stats.operations();
-    }
-
-    private static String formatOrDash(double value) {
-        return Double.isFinite(value) ? String.format(Locale.ROOT, "%.2f", value) : "-";
     }
 }

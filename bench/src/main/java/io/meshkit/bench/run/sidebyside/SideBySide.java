@@ -195,7 +195,7 @@ public final class SideBySide {
             for (int number = 1; number <= trickle.windows(); number++) {
                 for (TrickleWindow window : trickle.measure(targets, rate, number)) {
                     results.add(window);
-                    progress.print("%s", TrickleWindow.formatRow(window.cells()));
+                    progress.print("%s", TrickleWindow.TABLE.toLine(window));
                 }
                 Files.writeString(file, results.toJson());
             }
@@ -225,7 +225,7 @@ public final class SideBySide {
             LocalNodes nodes = nodesOf(entry.getKey(), system);
             new FleetRun(name, system, nodes, () -> recoveryTimer.findLeader(system), fleetSize, phase -> {
                         results.add(phase);
-                        progress.print("%s", FleetPhase.formatRow(phase.cells()));
+                        progress.print("%s", FleetPhase.TABLE.toLine(phase));
                         Files.writeString(file, results.toJson());
                     })
                     .run();

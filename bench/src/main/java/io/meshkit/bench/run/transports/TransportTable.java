@@ -2,9 +2,9 @@ package io.meshkit.bench.run.transports;
 
 import io.meshkit.bench.run.loop.Median;
 import io.meshkit.bench.run.loop.OperationStats;
-import io.meshkit.report.Markdown;
+import io.meshkit.report.ResultTable;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
@@ -17,54 +17,42 @@ import java.util.function.ToDoubleFunction;
 public final class TransportTable {
     private TransportTable() {}
 
+    /** The rounds of one transport at one load, and those of the baseline. */
+    private record Row(int outstanding, TransportVariant way, List<TransportSample> own, List<TransportSample> base) {}
+
     public static String format(List<TransportSample> samples, TransportVariant baseline) {
-        String ratioHeading = "× " + baseline.label();
-        StringBuilder table = new StringBuilder(Markdown.header(
-                2,
-                List.of(
-                        "outstanding",
-                        "way",
-                        "calls/s",
-                        ratioHeading,
-                        "p50 ms",
-                        "p99 ms",
-                        ratioHeading,
-                        "server µs/call",
-                        "errors")));
-        for (int outstanding :
+        List<Row> rows = new ArrayList<>();
+        for (int load :
                 samples.stream().map(TransportSample::outstanding).distinct().toList()) {
-            for (TransportVariant transport :
+            for (TransportVariant way :
                     samples.stream().map(TransportSample::way).distinct().toList()) {
-                List<TransportSample> transportSamples = samples.stream()
-                        .filter(sample -> sample.way() == transport && sample.outstanding() == outstanding)
-                        .toList();
-                List<TransportSample> baselineSamples = samples.stream()
-                        .filter(sample -> sample.way() == baseline && sample.outstanding() == outstanding)
-                        .toList();
-                Map<String, Long> errors = new TreeMap<>();
-                transportSamples.forEach(
-                        sample -> sample.errors().forEach((code, n) -> errors.merge(code, n, Long::sum)));
-                table.append(Markdown.row(List.of(
-                        Integer.toString(outstanding),
-                        transport.label(),
-                        formatInteger(Median.of(transportSamples, TransportSample::perSecond)),
-                        formatDecimal(medianRatio(transportSamples, baselineSamples, TransportSample::perSecond)),
-                        formatDecimal(Median.of(transportSamples, TransportSample::p50Ms)),
-                        formatDecimal(Median.of(transportSamples, TransportSample::p99Ms)),
-                        formatDecimal(medianRatio(transportSamples, baselineSamples, TransportSample::p99Ms)),
-                        formatInteger(Median.of(transportSamples, TransportSample::serverMicros)),
-                        OperationStats.formatErrors(errors))));
+                rows.add(new Row(load, way, rounds(samples, load, way), rounds(samples, load, baseline)));
             }
         }
-        return table.toString();
+        String ratioHeading = "× " + baseline.label();
+        return new ResultTable<Row>()
+                .count("outstanding", Row::outstanding)
+                .text("way", row -> row.way.label())
+                .count("calls/s", row -> Median.of(row.own, TransportSample::perSecond))
+                .number(ratioHeading, "%.2f", row -> medianRatio(row.own, row.base, TransportSample::perSecond))
+                .number("p50 ms", "%.2f", row -> Median.of(row.own, TransportSample::p50Ms))
+                .number("p99 ms", "%.2f", row -> Median.of(row.own, TransportSample::p99Ms))
+                .number(ratioHeading, "%.2f", row -> medianRatio(row.own, row.base, TransportSample::p99Ms))
+                .count("server µs/call", row -> Median.of(row.own, TransportSample::serverMicros))
+                .text("errors", row -> formatErrors(row.own))
+                .toMarkdown(rows);
     }
 
-    private static String formatInteger(double value) {
-        return String.format(Locale.ROOT, "%.0f", value);
+    private static List<TransportSample> rounds(List<TransportSample> samples, int load, TransportVariant way) {
+        return samples.stream()
+                .filter(sample -> sample.way() == way && sample.outstanding() == load)
+                .toList();
     }
 
-    private static String formatDecimal(double value) {
-        return String.format(Locale.ROOT, "%.2f", value);
+    private static String formatErrors(List<TransportSample> rounds) {
+        Map<String, Long> errors = new TreeMap<>();
+        rounds.forEach(sample -> sample.errors().forEach((code, n) -> errors.merge(code, n, Long::sum)));
+        return OperationStats.formatErrors(errors);
     }
 
     /** Returns the median over the rounds of the metric's ratio to the baseline. */

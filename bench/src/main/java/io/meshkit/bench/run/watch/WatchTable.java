@@ -1,9 +1,16 @@
 package io.meshkit.bench.run.watch;
 
 import io.meshkit.bench.run.loop.Median;
+import io.meshkit.report.ResultTable;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats the results of {@code bench watch} as plain-text tables: one for watch delivery and one for paginated
@@ -11,11 +18,47 @@ import java.util.Locale;
  * shards whose results differ from the registry's journal, its history of changes.
  */
 public final class WatchTable {
-    private static final String WATCH_HEADER =
-            "watchers  stalled  rounds  changes/s  events/s    p50 ms    p99 ms    max ms  lag p50  lag p99  wrong"
-                    + "  catch-up ms  RSS MiB  KiB/watcher  node  client  others";
-    private static final String PAGING_HEADER =
-            "  shards  pages  import s       s  page p50 ms  page p99 ms  changes  revisions  wrong  RSS MiB";
+
+    private static final double MIB = 1 << 20;
+
+    /** A row has the rounds of one load. */
+    private static final ResultTable<List<WatchSample>> WATCHES = new ResultTable<List<WatchSample>>()
+            .count("watchers", rounds -> rounds.getFirst().watchers())
+            .count("stalled", rounds -> rounds.getFirst().stalled())
+            .count("rounds", List::size)
+            .count("changes/s", median(WatchSample::changesPerSecond))
+            .count("events/s", median(WatchSample::deliveredPerSecond))
+            .number("p50 ms", "%.1f", median(WatchSample::p50Ms))
+            .number("p99 ms", "%.1f", median(WatchSample::p99Ms))
+            .number("max ms", "%.1f", median(WatchSample::maxMs))
+            .number("lag p50", "%.2f", median(WatchSample::lagP50Ms))
+            .number("lag p99", "%.2f", median(WatchSample::lagP99Ms))
+            .count(
+                    "wrong",
+                    rounds -> rounds.stream().mapToInt(WatchSample::wrong).sum())
+            .count("catch-up ms", median(WatchSample::catchUpMs))
+            .count("RSS MiB", median(sample -> sample.rssBytes() / MIB))
+            .number(
+                    "KiB/watcher",
+                    "%.1f",
+                    median(sample -> (sample.rssBytes() - sample.rssBeforeBytes())
+                            / 1024.0
+                            / Math.max(1, sample.watchers() + sample.stalled())))
+            .number("node", "%.2f", median(WatchSample::nodeCores))
+            .number("client", "%.2f", median(WatchSample::clientCores))
+            .number("others", "%.2f", median(WatchSample::othersCores));
+
+    private static final ResultTable<PagingSample> PAGING = new ResultTable<PagingSample>()
+            .count("shards", PagingSample::shards)
+            .count("pages", PagingSample::pages)
+            .number("import s", "%.1f", PagingSample::importSeconds)
+            .number("s", "%.1f", PagingSample::seconds)
+            .number("page p50 ms", "%.1f", PagingSample::pageP50Ms)
+            .number("page p99 ms", "%.1f", PagingSample::pageP99Ms)
+            .count("changes", PagingSample::changes)
+            .count("revisions", PagingSample::revisions)
+            .count("wrong", PagingSample::wrong)
+            .count("RSS MiB", sample -> sample.rssBytes() / MIB);
 
     private WatchTable() {}
 
@@ -24,17 +67,12 @@ public final class WatchTable {
      * the total number of watchers that received incorrect events.
      */
     public static String formatWatches(List<WatchSample> samples) {
-        List<String> lines = new ArrayList<>(List.of(WATCH_HEADER));
-        List<WatchSample> remainingSamples = new ArrayList<>(samples);
-        while (!remainingSamples.isEmpty()) {
-            WatchSample referenceSample = remainingSamples.getFirst();
-            List<WatchSample> sameLoadSamples = remainingSamples.stream()
-                    .filter(sample -> sample.watchers() == referenceSample.watchers()
-                            && sample.stalled() == referenceSample.stalled())
-                    .toList();
-            remainingSamples.removeAll(sameLoadSamples);
-            lines.add(formatRow(sameLoadSamples));
-        }
+        Map<List<Integer>, List<WatchSample>> byLoad = samples.stream()
+                .collect(Collectors.groupingBy(
+                        sample -> List.of(sample.watchers(), sample.stalled()),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        List<String> lines = new ArrayList<>(List.of(WATCHES.toText(byLoad.values())));
         lines.addAll(describeStallEffects(samples));
         lines.add("");
         lines.add("Medians over the rounds. events/s: deliveries; delays from the sending of a change to its arrival,"
@@ -78,52 +116,14 @@ public final class WatchTable {
         return lines;
     }
 
-    private static String formatRow(List<WatchSample> sameLoadSamples) {
-        WatchSample referenceSample = sameLoadSamples.getFirst();
-        double rssGrowthBytes = Median.of(sameLoadSamples, sample -> sample.rssBytes() - sample.rssBeforeBytes());
-        return String.format(
-                Locale.ROOT,
-                "%8d  %7d  %6d  %9.0f  %8.0f  %8.1f  %8.1f  %8.1f  %7.2f  %7.2f  %5d  %11.0f  %7.0f  %11.1f  %4.2f "
-                        + " %6.2f  %6.2f",
-                referenceSample.watchers(),
-                referenceSample.stalled(),
-                sameLoadSamples.size(),
-                Median.of(sameLoadSamples, WatchSample::changesPerSecond),
-                Median.of(sameLoadSamples, WatchSample::deliveredPerSecond),
-                Median.of(sameLoadSamples, WatchSample::p50Ms),
-                Median.of(sameLoadSamples, WatchSample::p99Ms),
-                Median.of(sameLoadSamples, WatchSample::maxMs),
-                Median.of(sameLoadSamples, WatchSample::lagP50Ms),
-                Median.of(sameLoadSamples, WatchSample::lagP99Ms),
-                sameLoadSamples.stream().mapToInt(WatchSample::wrong).sum(),
-                Median.of(sameLoadSamples, WatchSample::catchUpMs),
-                Median.of(sameLoadSamples, WatchSample::rssBytes) / (1 << 20),
-                rssGrowthBytes / 1024 / Math.max(1, referenceSample.watchers() + referenceSample.stalled()),
-                Median.of(sameLoadSamples, WatchSample::nodeCores),
-                Median.of(sameLoadSamples, WatchSample::clientCores),
-                Median.of(sameLoadSamples, WatchSample::othersCores));
+    private static Function<List<WatchSample>, @Nullable Number> median(ToDoubleFunction<WatchSample> value) {
+        return rounds -> Median.of(rounds, value);
     }
 
     public static String formatPaging(List<PagingSample> samples) {
-        List<String> lines = new ArrayList<>(List.of(PAGING_HEADER));
-        for (PagingSample sample : samples) {
-            lines.add(String.format(
-                    Locale.ROOT,
-                    "%8d  %5d  %8.1f  %6.1f  %11.1f  %11.1f  %7d  %9d  %5d  %7.0f",
-                    sample.shards(),
-                    sample.pages(),
-                    sample.importSeconds(),
-                    sample.seconds(),
-                    sample.pageP50Ms(),
-                    sample.pageP99Ms(),
-                    sample.changes(),
-                    sample.revisions(),
-                    sample.wrong(),
-                    sample.rssBytes() / (double) (1 << 20)));
-        }
-        lines.add("");
-        lines.add("All pages at one revision, while shards change; wrong: shards that differ from the journal's state"
-                + " at that revision. RSS: of all local nodes.");
-        return String.join("\n", lines) + "\n";
+        return PAGING.toText(samples)
+                + "\n\nAll pages at one revision, while shards change; wrong: shards that differ from the journal's"
+                + " state"
+                + " at that revision. RSS: of all local nodes.\n";
     }
 }

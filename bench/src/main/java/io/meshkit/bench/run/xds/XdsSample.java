@@ -1,6 +1,6 @@
 package io.meshkit.bench.run.xds;
 
-import java.util.Locale;
+import io.meshkit.report.ResultTable;
 
 /**
  * One measurement of {@code bench xds}, which pushes endpoint changes to many xDS clients. The component names are the
@@ -23,22 +23,15 @@ public record XdsSample(
         double nodeCores,
         double clientCores,
         long nodeRssBytes) {
-    public static final String HEADING =
-            "protocol follows state KiB change KiB p50 ms p99 ms node cores clients' node MiB";
 
-    /** Formats this sample as a table row under {@link #HEADING}. */
-    public String formatRow() {
-        return String.format(
-                Locale.ROOT,
-                "%-8s %7d %9d %10d %6.0f %6.0f %10.2f %8.2f %8d",
-                protocol,
-                followed,
-                stateBytes >> 10,
-                changeBytes >> 10,
-                p50Ms,
-                p99Ms,
-                nodeCores,
-                clientCores,
-                nodeRssBytes >> 20);
-    }
+    public static final ResultTable<XdsSample> TABLE = new ResultTable<XdsSample>()
+            .text("protocol", XdsSample::protocol)
+            .count("follows", XdsSample::followed)
+            .count("state KiB", sample -> sample.stateBytes >> 10)
+            .count("change KiB", sample -> sample.changeBytes >> 10)
+            .count("p50 ms", XdsSample::p50Ms)
+            .count("p99 ms", XdsSample::p99Ms)
+            .number("node cores", "%.2f", XdsSample::nodeCores)
+            .number("clients'", "%.2f", XdsSample::clientCores)
+            .count("node MiB", sample -> sample.nodeRssBytes >> 20);
 }

@@ -79,7 +79,7 @@ class HtmlReportTest {
 
         assertThat(HtmlReport.render(results))
                 .contains("A fleet of 3000 instances")
-                .contains("<td>200</td><td>1</td><td>2</td><td>3</td><td>2999/3000</td><td>8</td><td>-</td>");
+                .contains("<td>200</td><td>1</td><td>2</td><td>3</td><td>2999/3000</td><td>8</td><td>–</td>");
         assertThat(TextReport.format(results))
                 .containsPattern("etcd +steady +31.8 +0.70 +0.40 +200 +1 +2 +3 +2999/3000 +8 +- +etcd-2");
     }

@@ -164,7 +164,7 @@ class ResultsTest {
         results.add(sample(PUT_64, 1, 100, 2_000_000, Map.of()));
         assertThat(TextReport.format(results))
                 .contains("NO_LEADER=9")
-                .contains("NaN")
+                .containsPattern("list +1 +0( +-){4} ")
                 .containsPattern("put +64 +100 +2\\.00 ")
                 .contains("the 1 before them were for warming up")
                 .contains("node-1 500 MiB, node-2 600 MiB")
