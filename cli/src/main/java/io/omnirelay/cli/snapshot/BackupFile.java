@@ -3,7 +3,6 @@ package io.omnirelay.cli.snapshot;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.AuditChain;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupEnd;
 import io.meshkit.v1.BackupHeader;

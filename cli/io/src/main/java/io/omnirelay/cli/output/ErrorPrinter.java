@@ -1,7 +1,6 @@
 package io.omnirelay.cli.output;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.Remediation;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.Problem;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.meshkit.client;
+package io.omnirelay.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.meshkit.client;
+package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.meshkit.v1.AuditEntry;

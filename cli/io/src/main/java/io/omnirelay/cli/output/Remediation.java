@@ -1,4 +1,4 @@
-package io.meshkit.client;
+package io.omnirelay.cli.output;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
