@@ -248,4 +248,9 @@ public record ClientContext(
                 "Specify the client.yaml of a quorum, or the directory that contains it. If this is the right file,"
                         + " correct its content or permissions.");
     }
+
+    /** Returns a copy with other endpoints. */
+    public ClientContext withEndpoints(List<Endpoint> others) {
+        return new ClientContext(name, clusterId, others, ca, certificate, key, tokenFile, transport);
+    }
 }

@@ -138,7 +138,7 @@ public final class Session implements AutoCloseable {
                 || endpoints.stream().anyMatch(endpoint -> endpoint.node().equals(settings.node()))) {
             return withCurrentMembers(members);
         }
-        Session direct = new Session(global, streams, settings, contextAt(members), followsPrimary);
+        Session direct = new Session(global, streams, settings, context.withEndpoints(members), followsPrimary);
         close();
         if (CurrentMembers.fetch(direct.client).isEmpty()) {
             direct.close();
@@ -168,7 +168,7 @@ public final class Session implements AutoCloseable {
             return this;
         }
         close();
-        return new Session(global, streams, settings, contextAt(members), followsPrimary);
+        return new Session(global, streams, settings, context.withEndpoints(members), followsPrimary);
     }
 
     /** Holds the SDK logger that is silenced, because an unreferenced logger is collected and loses its level. */
@@ -232,24 +232,12 @@ public final class Session implements AutoCloseable {
 
     /** Returns a client for other nodes of the same quorum. The caller closes it. */
     public MeshKitClient connect(List<Endpoint> endpoints) {
-        return connect(global, streams, settings, contextAt(endpoints), false);
+        return connect(global, streams, settings, context.withEndpoints(endpoints), false);
     }
 
     /** Returns a session with another region's nodes, using the same credential. The caller closes it. */
     public Session withEndpoints(List<Endpoint> endpoints) {
-        return new Session(global, streams, settings.withNode(null), contextAt(endpoints), false);
-    }
-
-    private ClientContext contextAt(List<Endpoint> endpoints) {
-        return new ClientContext(
-                context.name(),
-                context.clusterId(),
-                endpoints,
-                context.ca(),
-                context.certificate(),
-                context.key(),
-                context.tokenFile(),
-                context.transport());
+        return new Session(global, streams, settings.withNode(null), context.withEndpoints(endpoints), false);
     }
 
     /** Returns a client for the same nodes that uses only this transport. The caller closes it. */

@@ -31,15 +31,7 @@ final class EndpointRefresh {
                             + " proxy: none of them is a member's address",
                     "Add --force if this machine can reach the members directly.");
         }
-        return new ClientContext(
-                context.name(),
-                context.clusterId(),
-                endpoints,
-                context.ca(),
-                context.certificate(),
-                context.key(),
-                context.tokenFile(),
-                context.transport());
+        return context.withEndpoints(endpoints);
     }
 
     /** Fetches the members' addresses. If no node answers at once, slow ones get the command's whole timeout. */

@@ -10,12 +10,12 @@ import io.meshkit.v1.Shard;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.kinds.Verb;
 import io.omnirelay.cli.ops.imports.Difference;
 import io.omnirelay.cli.ops.imports.RecordClient;
+import io.omnirelay.transport.json.MessageFields;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -174,13 +174,13 @@ public final class RecordWrite extends RecordArguments {
     /** Clears a field or a key of a map, such as {@code tls.caFile} or {@code meta.labels.team}. */
     private static void remove(Message.Builder record, String path, String given) {
         String[] parts = path.split("\\.", 2);
-        FieldDescriptor field = MessageReader.findField(record, parts[0]);
+        MessageFields fields = MessageFields.of(record.getDescriptorForType());
+        FieldDescriptor field = fields.find(parts[0]);
         if (field == null
                 || (parts.length > 1
                         && !field.isMapField()
                         && (field.isRepeated() || field.getJavaType() != FieldDescriptor.JavaType.MESSAGE))) {
-            throw OptionValues.invalid(
-                    "--remove", given, "a field, one of: " + String.join(", ", MessageReader.fieldNames(record)));
+            throw OptionValues.invalid("--remove", given, "a field, one of: " + String.join(", ", fields.names()));
         }
         if (parts.length == 1) {
             record.clearField(field);

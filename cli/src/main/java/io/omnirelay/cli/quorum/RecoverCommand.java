@@ -173,7 +173,7 @@ final class RecoverCommand implements Callable<Integer> {
         resolver.noteImplicitSelection(quorum.streams());
         Layout layout = Layout.of(resolver.directory());
         ClientContext previous = formerContext(layout);
-        ClientContext context = withEndpoints(previous, planMembers(previous.endpoints()));
+        ClientContext context = previous.withEndpoints(planMembers(previous.endpoints()));
         RenewalCheck.Accept renewalPolicy = parseRenewalPolicy();
         if (dryRun) {
             runDryRun(layout, previous, context, renewalPolicy);
@@ -265,18 +265,6 @@ final class RecoverCommand implements Callable<Integer> {
                 layout.tls("admin.pem"),
                 layout.tls("admin.key"),
                 null);
-    }
-
-    private static ClientContext withEndpoints(ClientContext context, List<Endpoint> endpoints) {
-        return new ClientContext(
-                context.name(),
-                context.clusterId(),
-                endpoints,
-                context.ca(),
-                context.certificate(),
-                context.key(),
-                context.tokenFile(),
-                context.transport());
     }
 
     private List<Endpoint> planMembers(List<Endpoint> previousEndpoints) {

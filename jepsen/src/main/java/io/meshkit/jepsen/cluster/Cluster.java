@@ -162,15 +162,7 @@ public final class Cluster implements AutoCloseable {
         JoiningNodeFiles.write(directory, context, endpoint, memberEndpoints);
         List<Endpoint> endpoints = new ArrayList<>(context.endpoints());
         endpoints.add(endpoint);
-        context = new ClientContext(
-                context.name(),
-                context.clusterId(),
-                endpoints,
-                context.ca(),
-                context.certificate(),
-                context.key(),
-                context.tokenFile(),
-                context.transport());
+        context = context.withEndpoints(endpoints);
         replacedClients.add(adminClient);
         adminClient = MeshKitClient.open(context);
         Node node = new Node(id, directory.resolve(id), network.commandPrefix(hostPrefix + id), "join", initialVersion);

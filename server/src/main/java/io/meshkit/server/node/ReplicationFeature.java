@@ -6,8 +6,8 @@ import java.nio.file.Path;
 
 /**
  * Wires cross-region replication when a node starts: the loop that copies records from other regions, and the
- * replication RPCs. It also wraps the request preprocessors with which {@link CertificateFeature} issues and renews
- * certificates, so that feature must be registered first.
+ * replication RPCs. It also wraps the request preprocessors that issue and renew certificates,
+ * so those must be registered first.
  */
 final class ReplicationFeature {
     private ReplicationFeature() {}

@@ -14,13 +14,13 @@ import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.http.ConnectionLimit;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.Http2Floods;
 import io.omnirelay.transport.internal.EstablishedConnections;
 import io.omnirelay.transport.internal.ReflectionServices;
 import io.omnirelay.transport.internal.ResponseCompression;
 import io.omnirelay.transport.internal.call.ClientPools;
+import io.omnirelay.transport.internal.connections.TcpAcceptor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -77,7 +77,7 @@ public final class GrpcListener {
                 .map(method -> method.getMethodDescriptor().getFullMethodName())
                 .collect(Collectors.toUnmodifiableSet());
         TransportTagger transportTagger = new TransportTagger(events);
-        ConnectionLimit connections = new ConnectionLimit(limits, loops, events);
+        TcpAcceptor connections = loops.connectionLimit(limits, events);
         HandshakeFailureReporter handshakeFailureReporter = new HandshakeFailureReporter(events);
         Set<Channel> openChannels = ConcurrentHashMap.newKeySet();
         CallScheduler scheduler = CallScheduler.of(executor);

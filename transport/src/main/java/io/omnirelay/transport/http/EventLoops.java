@@ -16,6 +16,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.internal.connections.ConnectionTable;
+import io.omnirelay.transport.internal.connections.TcpAcceptor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Returns the TCP connections among them. */
-    synchronized ConnectionTable sockets(TransportLimits limits, TransportEvents events) {
+    private synchronized ConnectionTable sockets(TransportLimits limits, TransportEvents events) {
         if (sockets == null) {
             sockets = connections(limits, events).part(limits.socketsMax(), "the limit on open files");
         }
@@ -85,5 +86,13 @@ public final class EventLoops implements AutoCloseable {
         workers.shutdownGracefully(0, 2, TimeUnit.SECONDS);
         acceptors.terminationFuture().awaitUninterruptibly(5, TimeUnit.SECONDS);
         workers.terminationFuture().awaitUninterruptibly(5, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Returns the handler of a listening channel that enforces the listener's limit on TCP connections, and
+     * {@link TransportLimits#socketsMax} across all listeners.
+     */
+    public TcpAcceptor connectionLimit(TransportLimits limits, TransportEvents events) {
+        return new TcpAcceptor(sockets(limits, events).part(limits.connectionsMax(), "limits.connections-max"));
     }
 }

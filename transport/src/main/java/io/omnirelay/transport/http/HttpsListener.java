@@ -61,7 +61,7 @@ public final class HttpsListener {
                 .channel(loops.channelType())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .handler(new ConnectionLimit(limits, loops, events))
+                .handler(loops.connectionLimit(limits, events))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {

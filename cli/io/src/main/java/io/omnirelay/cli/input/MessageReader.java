@@ -12,6 +12,7 @@ import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.transport.internal.formats.PlainScalar;
+import io.omnirelay.transport.json.MessageFields;
 import io.omnirelay.transport.json.WellKnownReader;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -72,13 +73,14 @@ public final class MessageReader {
             faults.add(node, path, "must be a mapping of fields");
             return;
         }
+        MessageFields fields = MessageFields.of(target.getDescriptorForType());
         Set<String> seenNames = new HashSet<>();
         for (NodeTuple entry : mapping.getValue()) {
             String name = key(entry);
             String fieldPath = Faults.childPath(path, name);
-            FieldDescriptor field = findField(target, name);
+            FieldDescriptor field = fields.find(name);
             if (field == null) {
-                faults.addUnknownField(entry.getKeyNode(), fieldPath, name, fieldNames(target));
+                faults.addUnknownField(entry.getKeyNode(), fieldPath, name, fields.names());
             } else if (!seenNames.add(field.getJsonName())) {
                 faults.add(entry.getKeyNode(), fieldPath, "duplicate key");
             } else {
@@ -89,21 +91,6 @@ public final class MessageReader {
 
     public static String key(NodeTuple entry) {
         return entry.getKeyNode() instanceof ScalarNode scalar ? scalar.getValue() : "?";
-    }
-
-    public static @Nullable FieldDescriptor findField(Message.Builder message, String name) {
-        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (field.getJsonName().equals(name) || field.getName().equals(name)) {
-                return field;
-            }
-        }
-        return null;
-    }
-
-    public static List<String> fieldNames(Message.Builder message) {
-        return message.getDescriptorForType().getFields().stream()
-                .map(FieldDescriptor::getJsonName)
-                .toList();
     }
 
     private void readField(Node node, String path, FieldDescriptor field, Message.Builder target) {

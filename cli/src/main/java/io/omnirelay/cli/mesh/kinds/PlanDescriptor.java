@@ -17,6 +17,11 @@ final class PlanDescriptor extends RecordDescriptor<RebalancePlan> {
                 RebalanceServiceGrpc::getListRebalancePlansMethod,
                 "Lists open plans and the most recent finished ones.");
 
+        verb("approve", RebalanceServiceGrpc::getApproveRebalancePlanMethod);
+        verb("pause", RebalanceServiceGrpc::getPauseRebalancePlanMethod);
+        verb("resume", RebalanceServiceGrpc::getResumeRebalancePlanMethod);
+        confirmed("cancel", "cancel", RebalanceServiceGrpc::getCancelRebalancePlanMethod);
+        confirmed("rollback", "roll back", RebalanceServiceGrpc::getRollbackRebalancePlanMethod);
         filter("-n --namespace NAMESPACE", "namespace");
         filter("--state STATE", "states", "Filter by state: pending, executing, paused, completed, failed, cancelled.")
                 .commaSeparated();

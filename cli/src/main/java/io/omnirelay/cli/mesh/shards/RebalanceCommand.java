@@ -1,34 +1,30 @@
 package io.omnirelay.cli.mesh.shards;
 
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
-import io.meshkit.v1.CancelRebalancePlanRequest;
 import io.meshkit.v1.CreateRebalancePlanRequest;
 import io.meshkit.v1.GetRebalancePlanRequest;
 import io.meshkit.v1.ListRebalanceStatusRequest;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.PauseRebalancePlanRequest;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePlanMutationResponse;
 import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.RebalanceServiceGrpc;
-import io.meshkit.v1.ResumeRebalancePlanRequest;
-import io.meshkit.v1.RollbackRebalancePlanRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.RecordVerb;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
+import io.omnirelay.cli.mesh.kinds.Verb;
 import io.omnirelay.cli.mesh.tables.RebalanceTexts;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Streams.Rows;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +45,6 @@ import picocli.CommandLine.ParentCommand;
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class RebalanceCommand {
-    private static final String PLAN_HELP = "The plan's id, or its namespace. Default: the only plan that is open.";
 
     @ParentCommand
     ShardsCommand shards;
@@ -158,84 +153,49 @@ public final class RebalanceCommand {
         }
     }
 
+    static final class OpenPlan {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "PLAN",
+                description = "The plan's id, or its namespace. Default: the only plan that is open.")
+        @Nullable
+        String idOrNamespace;
+    }
+
     @Command(description = "Approves a plan and starts its moves.")
-    int approve(
-            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN_HELP) @Nullable String plan,
-            @Mixin MutationFlags flags) {
-        return mutatePlan(
-                plan,
-                RebalanceServiceGrpc.getApproveRebalancePlanMethod(),
-                id -> ApproveRebalancePlanRequest.newBuilder().setId(id).build(),
-                flags,
-                "");
+    int approve(@Mixin OpenPlan plan, @Mixin RecordVerb verb, @Mixin MutationFlags flags) {
+        return mutate(plan, verb.declared(), flags);
     }
 
     @Command(description = "Pauses a plan. Moves in progress finish, but no new ones start.")
-    int pause(
-            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN_HELP) @Nullable String plan,
-            @Mixin MutationFlags flags) {
-        return mutatePlan(
-                plan,
-                RebalanceServiceGrpc.getPauseRebalancePlanMethod(),
-                id -> PauseRebalancePlanRequest.newBuilder().setId(id).build(),
-                flags,
-                "");
+    int pause(@Mixin OpenPlan plan, @Mixin RecordVerb verb, @Mixin MutationFlags flags) {
+        return mutate(plan, verb.declared(), flags);
     }
 
     @Command(description = "Resumes a paused plan.")
-    int resume(
-            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN_HELP) @Nullable String plan,
-            @Mixin MutationFlags flags) {
-        return mutatePlan(
-                plan,
-                RebalanceServiceGrpc.getResumeRebalancePlanMethod(),
-                id -> ResumeRebalancePlanRequest.newBuilder().setId(id).build(),
-                flags,
-                "");
+    int resume(@Mixin OpenPlan plan, @Mixin RecordVerb verb, @Mixin MutationFlags flags) {
+        return mutate(plan, verb.declared(), flags);
     }
 
     @Command(description = "Cancels a plan permanently. Shards that have moved stay where they are.")
-    int cancel(
-            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN_HELP) @Nullable String plan,
-            @Mixin MutationFlags flags) {
-        return mutatePlan(
-                plan,
-                RebalanceServiceGrpc.getCancelRebalancePlanMethod(),
-                id -> CancelRebalancePlanRequest.newBuilder().setId(id).build(),
-                flags,
-                "cancel");
+    int cancel(@Mixin OpenPlan plan, @Mixin RecordVerb verb, @Mixin MutationFlags flags) {
+        return mutate(plan, verb.declared(), flags);
     }
 
     @Command(description = "Stops a plan and immediately moves its shards back. Also works for finished plans.")
-    int rollback(
-            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN_HELP) @Nullable String plan,
-            @Mixin MutationFlags flags) {
-        return mutatePlan(
-                plan,
-                RebalanceServiceGrpc.getRollbackRebalancePlanMethod(),
-                id -> RollbackRebalancePlanRequest.newBuilder().setId(id).build(),
-                flags,
-                "roll back");
+    int rollback(@Mixin OpenPlan plan, @Mixin RecordVerb verb, @Mixin MutationFlags flags) {
+        return mutate(plan, verb.declared(), flags);
     }
 
-    /**
-     * Resolves the plan argument and sends a mutation for that plan.
-     *
-     * @param confirmationVerb the action to name in the confirmation prompt; empty to skip the prompt
-     */
-    private <Q extends Message> int mutatePlan(
-            @Nullable String plan,
-            MethodDescriptor<Q, RebalancePlanMutationResponse> method,
-            Function<String, Q> request,
-            MutationFlags flags,
-            String confirmationVerb) {
+    private int mutate(OpenPlan plan, Verb verb, MutationFlags flags) {
         try (Session session = shards.mesh.session()) {
-            // Finds the unfinished plan that the argument names, by id or by namespace.
-            String id = PlanSelector.open(session, plan);
-            if (!confirmationVerb.isEmpty()) {
-                flags.confirm(confirmationVerb, id, shards.mesh.streams());
+            String id = PlanSelector.open(session, plan.idOrNamespace);
+            if (!verb.confirmation().isEmpty()) {
+                flags.confirm(verb.confirmation(), id, shards.mesh.streams());
             }
-            shards.mesh.mutate(session, method, request.apply(id), flags);
+            Message.Builder request = verb.newRequest();
+            request.setField(request.getDescriptorForType().findFieldByName("id"), id);
+            shards.mesh.mutate(session, verb.method(), request.build(), flags);
         }
         return 0;
     }

@@ -5,7 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.meshkit.server.api.Reads;
@@ -47,6 +47,8 @@ import io.omnirelay.transport.json.ProtoJson;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * Implements the gRPC and REST services of the legacy OmniRelay control API (shards, leaderships, peers and node drain)
@@ -65,10 +67,7 @@ public final class ControlServices {
     private final String node;
     private final InstantSource clock;
 
-    /**
-     * @param leases handles ListLeases
-     * @param node this node's id
-     */
+    
     public ControlServices(Reads reads, RpcHandlers rpcs, WatchRpcHandlers watches, String node, InstantSource clock) {
         this.reads = new ControlReads(reads::execute, (request, deadline) ->
                 (ListLeasesResponse) rpcs.handle(request, Principal.current(), deadline));
@@ -92,13 +91,9 @@ public final class ControlServices {
      */
     private ServerServiceDefinition shardService(ServiceBinder services) {
         return ServerServiceDefinition.builder(ShardControlServiceGrpc.getServiceDescriptor())
-                .addMethod(
-                        erased(ShardControlServiceGrpc.getListMethod()),
-                        new VersionHeaders<>(
-                                services.unary(
-                                        Rpc.of(ShardControlServiceGrpc.getListMethod()),
-                                        (request, principal, deadline) -> list((ShardListRequest) request, deadline)),
-                                response -> ((ShardListResponse) response).getVersion()))
+                .addMethod(withVersion(
+                        unary(services, ShardControlServiceGrpc.getListMethod(), this::list),
+                        response -> ((ShardListResponse) response).getVersion()))
                 .addMethod(
                         ShardControlServiceGrpc.getWatchMethod(),
                         new LegacyWatchHandler<>(
@@ -111,16 +106,8 @@ public final class ControlServices {
                                             .map(LegacyGrpcMessages::toNotification)
                                             .toList();
                                 }))
-                .addMethod(
-                        erased(ShardControlServiceGrpc.getDiffMethod()),
-                        services.unary(
-                                Rpc.of(ShardControlServiceGrpc.getDiffMethod()),
-                                (request, principal, deadline) -> diff((ShardDiffRequest) request, deadline)))
-                .addMethod(
-                        erased(ShardControlServiceGrpc.getSimulateMethod()),
-                        services.unary(
-                                Rpc.of(ShardControlServiceGrpc.getSimulateMethod()),
-                                (request, principal, deadline) -> simulate((ShardSimulationRequest) request, deadline)))
+                .addMethod(unary(services, ShardControlServiceGrpc.getDiffMethod(), this::diff))
+                .addMethod(unary(services, ShardControlServiceGrpc.getSimulateMethod(), this::simulate))
                 .build();
     }
 
@@ -177,33 +164,18 @@ public final class ControlServices {
                                             .map(LegacyRestMessages::event)
                                             .toList();
                                 }));
-        Map<MethodDescriptor<?, ?>, RpcHandlers.Handler<Message>> unaryHandlers = Map.of(
-                ControlRestGrpc.getDiffControlShardsMethod(),
-                (request, principal, deadline) -> diff((DiffControlShardsRequest) request, deadline),
-                ControlRestGrpc.getSimulateControlShardsMethod(),
-                (request, principal, deadline) -> simulate((SimulateControlShardsRequest) request, deadline),
-                ControlRestGrpc.getListControlLeadersMethod(),
-                (request, principal, deadline) -> leaders((ListControlLeadersRequest) request, deadline),
-                ControlRestGrpc.getListControlPeersMethod(),
-                (request, principal, deadline) -> peers(deadline));
         NodeUpgrade upgrade = new NodeUpgrade(services::invoke, node);
-        for (MethodDescriptor<?, ?> method : List.of(
-                ControlRestGrpc.getGetControlUpgradeMethod(),
-                ControlRestGrpc.getDrainControlNodeMethod(),
-                ControlRestGrpc.getResumeControlNodeMethod())) {
-            builder.addMethod(
-                    erased(method),
-                    services.unary(
-                            Rpc.of(method), (request, principal, deadline) -> upgrade.handle(request, deadline)));
-        }
-        unaryHandlers.forEach(
-                (method, handler) -> builder.addMethod(erased(method), services.unary(Rpc.of(method), handler)));
-        ServerCallHandler<Message, Message> list = services.unary(
-                Rpc.of(ControlRestGrpc.getListControlShardsMethod()),
-                (request, principal, deadline) -> list((ListControlShardsRequest) request, deadline));
-        return builder.addMethod(
-                        erased(ControlRestGrpc.getListControlShardsMethod()),
-                        new VersionHeaders<>(list, response -> ((ListControlShardsResponse) response).getVersion()))
+        return builder.addMethod(withVersion(
+                        unary(services, ControlRestGrpc.getListControlShardsMethod(), this::list),
+                        response -> ((ListControlShardsResponse) response).getVersion()))
+                .addMethod(unary(services, ControlRestGrpc.getDiffControlShardsMethod(), this::diff))
+                .addMethod(unary(services, ControlRestGrpc.getSimulateControlShardsMethod(), this::simulate))
+                .addMethod(unary(services, ControlRestGrpc.getListControlLeadersMethod(), this::leaders))
+                .addMethod(unary(
+                        services, ControlRestGrpc.getListControlPeersMethod(), (request, deadline) -> peers(deadline)))
+                .addMethod(unary(services, ControlRestGrpc.getGetControlUpgradeMethod(), upgrade::handle))
+                .addMethod(unary(services, ControlRestGrpc.getDrainControlNodeMethod(), upgrade::handle))
+                .addMethod(unary(services, ControlRestGrpc.getResumeControlNodeMethod(), upgrade::handle))
                 .build();
     }
 
@@ -315,8 +287,16 @@ public final class ControlServices {
                 .build();
     }
 
-    @SuppressWarnings("unchecked") // every generated method has protobuf messages as its request and response
-    private static MethodDescriptor<Message, Message> erased(MethodDescriptor<?, ?> method) {
-        return (MethodDescriptor<Message, Message>) method;
+    @SuppressWarnings("unchecked") // The method's marshaller parses requests of the handler's type.
+    private static <Q extends Message> ServerMethodDefinition<Message, Message> unary(
+            ServiceBinder services, MethodDescriptor<Q, ?> method, BiFunction<Q, Deadline, Message> handler) {
+        return ServerMethodDefinition.create(
+                (MethodDescriptor<Message, Message>) method,
+                services.unary(Rpc.of(method), (request, principal, deadline) -> handler.apply((Q) request, deadline)));
+    }
+
+    private static ServerMethodDefinition<Message, Message> withVersion(
+            ServerMethodDefinition<Message, Message> list, ToLongFunction<Message> version) {
+        return list.withServerCallHandler(new VersionHeaders<>(list.getServerCallHandler(), version));
     }
 }
