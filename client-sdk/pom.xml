@@ -110,12 +110,14 @@
                 <uptodate property="generated" targetfile="${generated.methods}/io/meshkit/client/PeersMethods.java">
                   <srcfiles dir="src/build/java"/>
                   <srcfiles dir="../api/src/main/proto"/>
+                  <srcfiles dir="src/main/java/io/meshkit/client" includes="*Api.java"/>
                 </uptodate>
                 <delete dir="${generated.methods}" quiet="true" unless:set="generated"/>
                 <java sourcefile="${project.basedir}/src/build/java/io/meshkit/client/GenerateMethods.java" fork="true"
                       failonerror="true" classpathref="maven.runtime.classpath" unless:set="generated">
                   <jvmarg value="-XX:TieredStopAtLevel=1"/>
                   <arg value="${generated.methods}/io/meshkit/client"/>
+                  <arg value="${project.basedir}/src/main/java/io/meshkit/client"/>
                 </java>
               </target>
             </configuration>

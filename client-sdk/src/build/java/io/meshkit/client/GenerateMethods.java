@@ -18,14 +18,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes the SDK's plain methods from the {@code java_sdk} options of the RPCs, as superclasses such as {@code
- * PeersMethods}. Each method gets an {@code Async} form, and a mutation also a form with options. The build runs this file.
+ * Writes the SDK's plain methods from the {@code java_sdk} options of the RPCs, as classes such as {@code
+ * QuotasApi}. If the sources have that class, it writes its superclass instead, such as {@code PeersMethods}. Each method
+ * gets an {@code Async} form, and a mutation also a form with options. The build runs this file.
  */
 public final class GenerateMethods {
 
     private static final Pattern OPTION = Pattern.compile("(\\w+)\\.(\\w+)\\((.*)\\)(?:\\.(\\w+))?");
 
-    private static final String CLASS = """
+    private static final String IMPORTS = """
             package io.meshkit.client;
 
             import io.meshkit.client.internal.threads.Blocking;
@@ -34,15 +35,31 @@ public final class GenerateMethods {
             import java.util.concurrent.CompletableFuture;
             import java.util.stream.Stream;
 
+            """;
+
+    private static final String API = """
+            /** The calls of {@link MeshKitClient#%2$s()}, generated from the java_sdk options in the protos. */
+            public class %1$s {
+
+                /** Constructor for test fakes. Any method that the subclass does not override fails. */
+                protected %1$s() {
+                    this(TestFakes.CLIENT);
+                }
+            """;
+
+    private static final String SUPERCLASS = """
             /** Generated from the java_sdk options in the protos. */
             abstract class %1$s {
+            """;
+
+    private static final String BODY = """
 
                 final MeshKitClient client;
 
                 %1$s(MeshKitClient client) {
                     this.client = client;
                 }
-            %2$s}
+            %3$s}
             """;
 
     private static final String METHOD = """
@@ -69,7 +86,7 @@ public final class GenerateMethods {
         this.code = code;
     }
 
-    /** The argument is the directory of the package. */
+    /** The arguments are the package's directories for the generated and for the hand-written classes. */
     public static void main(String[] args) throws IOException {
         Map<String, String> comments = ProtoComments.contract();
         Map<String, StringBuilder> classes = new TreeMap<>();
@@ -82,8 +99,7 @@ public final class GenerateMethods {
                         throw new IllegalArgumentException(
                                 rpc.getName() + ": java_sdk must look like peers.get(id).peer, but is " + option);
                     }
-                    StringBuilder code = classes.computeIfAbsent(
-                            capitalize(parts.group(1)) + "Methods", name -> new StringBuilder());
+                    StringBuilder code = classes.computeIfAbsent(parts.group(1), name -> new StringBuilder());
                     new GenerateMethods(rpc, comments.get(rpc.getFullName()), code)
                             .addForms(parts.group(2), parts.group(3), parts.group(4));
                 }
@@ -91,8 +107,12 @@ public final class GenerateMethods {
         }
         Path directory = Files.createDirectories(Path.of(args[0]));
         for (Map.Entry<String, StringBuilder> each : classes.entrySet()) {
+            String api = capitalize(each.getKey()) + "Api";
+            boolean isHandWritten = Files.exists(Path.of(args[1], api + ".java"));
+            String name = isHandWritten ? capitalize(each.getKey()) + "Methods" : api;
+            String template = IMPORTS + (isHandWritten ? SUPERCLASS : API) + BODY;
             Files.writeString(
-                    directory.resolve(each.getKey() + ".java"), CLASS.formatted(each.getKey(), each.getValue()));
+                    directory.resolve(name + ".java"), template.formatted(name, each.getKey(), each.getValue()));
         }
     }
 

@@ -451,34 +451,40 @@ public class MeshKitClient implements AutoCloseable {
         return new ConfigApi(this);
     }
 
+    /** Returns the API for the software and protocol versions that the peers support. */
     public VersionsApi versions() {
         return new VersionsApi(this);
     }
 
+    /** Returns the API for the audit history, which records who changed what, when and why. */
     public AuditApi audit() {
         return new AuditApi(this);
     }
 
+    /** Returns the API for access control: roles, the bindings that grant them, and bearer tokens. */
     public AccessApi access() {
         return new AccessApi(this);
     }
 
-    /** Returns the API for policies that require reasons, tickets or approvals for mutations. */
+    /**
+     * Returns the API for policies that require reasons, tickets or approvals for mutations. To use an approval, repeat
+     * the mutation unchanged with the approval's id in its options.
+     */
     public PoliciesApi policies() {
         return new PoliciesApi(this);
     }
 
-    /** Returns the API for services, the names that discovery resolves to peers. */
+    /** Returns the API for services, the names that discovery resolves to peers. {@link ServiceCache} caches them. */
     public ServicesApi services() {
         return new ServicesApi(this);
     }
 
-    /** Returns the API for the shard quotas of namespaces. */
+    /** Returns the API for the shard quotas of namespaces. {@link QuorumApi#capacity()} shows their usage. */
     public QuotasApi quotas() {
         return new QuotasApi(this);
     }
 
-    /** Returns the API for join tokens and workload certificates. */
+    /** Returns the API for join tokens, the certificates that a {@link Joiner} gets for them, and their policies. */
     public BootstrapApi bootstrap() {
         return new BootstrapApi(this);
     }
