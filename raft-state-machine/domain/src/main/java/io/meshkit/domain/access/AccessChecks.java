@@ -8,7 +8,6 @@ import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.Binding;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Permission;
 import io.meshkit.v1.Role;
 import java.util.List;
@@ -88,7 +87,10 @@ public final class AccessChecks {
                                 "Choose a name that does not begin with '" + BUILT_IN_ROLE_PREFIX + "'."))
                 .meta("role.meta", role.getMeta())
                 .text("role.description", role.getDescription())
-                .that(role.getPermissionsCount() > 0, AccessChecks::roleWithoutPermissions)
+                .that(
+                        role.getPermissionsCount() > 0,
+                        () -> Errors.invalid(
+                                "role.permissions", "the role has no permissions", "Specify at least one permission."))
                 .atMost(DomainLimits.PERMISSIONS_MAX, role.getPermissionsCount(), "role.permissions", "elements");
         for (int i = 0; i < role.getPermissionsCount() && check.isClean(); i++) {
             Permission permission = role.getPermissions(i);
@@ -144,9 +146,5 @@ public final class AccessChecks {
                 });
         LabelSelector.parse("binding.labelSelector", binding.getLabelSelector(), check);
         checkRpcNames("binding.verbs", binding.getVerbsList(), check);
-    }
-
-    private static ErrorDetail roleWithoutPermissions() {
-        return Errors.invalid("role.permissions", "the role has no permissions", "Specify at least one permission.");
     }
 }

@@ -23,7 +23,12 @@ final class Blocks {
     static void check(Binding block, Check check) {
         Binding.Builder others =
                 block.toBuilder().clearId().clearMeta().clearPrincipal().clearBlocked();
-        check.that(others.build().equals(Binding.getDefaultInstance()), Blocks::blockWithOtherFields);
+        check.that(
+                others.build().equals(Binding.getDefaultInstance()),
+                () -> Errors.invalid(
+                        "binding.blocked",
+                        "a binding that blocks must have a principal, and no role, restriction or expiry",
+                        "Remove the other fields."));
     }
 
     static boolean isBlocked(StoreView view, String principal) {
@@ -56,13 +61,6 @@ final class Blocks {
                 .map(id -> BINDING.get(view, BINDING.ref(id)))
                 .filter(Objects::nonNull)
                 .toList();
-    }
-
-    private static ErrorDetail blockWithOtherFields() {
-        return Errors.invalid(
-                "binding.blocked",
-                "a binding that blocks must have a principal, and no role, restriction or expiry",
-                "Remove the other fields.");
     }
 
     private static ErrorDetail blockBesideBinding(Binding binding) {

@@ -4,7 +4,6 @@ import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.Binding;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Permission;
 import java.util.List;
 
@@ -43,21 +42,18 @@ final class LockRole {
     }
 
     static void check(Binding binding, Check check) {
-        check.that(!lacksLocks(binding), LockRole::lockRoleWithoutLocks)
-                .that(isBoundBy(binding) || binding.getLocksCount() == 0, LockRole::locksWithoutLockRole);
-    }
-
-    private static ErrorDetail lockRoleWithoutLocks() {
-        return Errors.invalid(
-                "binding.locks",
-                "a binding of the role " + NAME + " must list its locks",
-                "Specify the locks. If release 0.3.0 exported this binding, export it again with a newer CLI.");
-    }
-
-    private static ErrorDetail locksWithoutLockRole() {
-        return Errors.invalid(
-                "binding.role",
-                "a binding that is limited to locks needs the role " + NAME,
-                "Use the role " + NAME + ". To allow less, limit the binding's verbs.");
+        check.that(
+                        !lacksLocks(binding),
+                        () -> Errors.invalid(
+                                "binding.locks",
+                                "a binding of the role " + NAME + " must list its locks",
+                                "Specify the locks. If release 0.3.0 exported this binding, export it again with a"
+                                        + " newer CLI."))
+                .that(
+                        isBoundBy(binding) || binding.getLocksCount() == 0,
+                        () -> Errors.invalid(
+                                "binding.role",
+                                "a binding that is limited to locks needs the role " + NAME,
+                                "Use the role " + NAME + ". To allow less, limit the binding's verbs."));
     }
 }

@@ -179,7 +179,10 @@ public final class AuditQueries {
         check.that(
                         request.getKind().isEmpty() || KINDS.contains(request.getKind()),
                         () -> Errors.unknownValue("kind", "kind", request.getKind(), KINDS))
-                .that(request.getName().isEmpty() || !request.getKind().isEmpty(), AuditQueries::nameWithoutKind)
+                .that(
+                        request.getName().isEmpty() || !request.getKind().isEmpty(),
+                        () -> Errors.invalid(
+                                "name", "filtering by name requires a record kind", "Specify the kind too."))
                 .that(from >= 0, () -> Errors.negative("fromRevision", from))
                 .that(to >= 0, () -> Errors.negative("toRevision", to))
                 .that(to == 0 || from <= to, () -> Errors.reversedRevisions("toRevision", from, to))
@@ -263,9 +266,5 @@ public final class AuditQueries {
                 .setCurrentRevision(state.getRevision())
                 .setLowWatermarkRevision(oldestRevision)
                 .build();
-    }
-
-    private static ErrorDetail nameWithoutKind() {
-        return Errors.invalid("name", "filtering by name requires a record kind", "Specify the kind too.");
     }
 }

@@ -9,7 +9,6 @@ import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.StateRow;
 
@@ -33,7 +32,10 @@ final class AuditTimes {
         checkTimestamp("until", request.getUntil(), check);
         check.that(
                 !request.hasSince() || !request.hasUntil() || compare(request.getSince(), request.getUntil()) <= 0,
-                AuditTimes::reversedTimes);
+                () -> Errors.invalid(
+                        "until",
+                        "the end of the time range is before its start",
+                        "Set until to a time at or after since."));
     }
 
     private static void checkTimestamp(String field, Timestamp time, Check check) {
@@ -84,10 +86,5 @@ final class AuditTimes {
     private static int compare(Timestamp first, Timestamp second) {
         int bySeconds = Long.compare(first.getSeconds(), second.getSeconds());
         return bySeconds != 0 ? bySeconds : Integer.compare(first.getNanos(), second.getNanos());
-    }
-
-    private static ErrorDetail reversedTimes() {
-        return Errors.invalid(
-                "until", "the end of the time range is before its start", "Set until to a time at or after since.");
     }
 }

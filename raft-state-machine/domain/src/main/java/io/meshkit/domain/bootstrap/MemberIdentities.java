@@ -64,7 +64,10 @@ final class MemberIdentities {
                 .that(
                         certificate.getTokenId().isEmpty()
                                 && certificate.getBatchId().isEmpty(),
-                        MemberIdentities::initialCertificateWithToken)
+                        () -> Errors.invalid(
+                                "firstCertificate.tokenId",
+                                "the certificate of an initial member cannot have a join token id or a batch id",
+                                "Omit tokenId and batchId."))
                 .that(
                         lifetimeMs >= DomainLimits.CERTIFICATE_LIFETIME_MS_MIN
                                 && lifetimeMs <= DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX,
@@ -111,7 +114,12 @@ final class MemberIdentities {
                                 "role",
                                 "a quorum member cannot have the role " + Check.quote(role),
                                 "Omit the role. Members always have the role " + ROLE + "."))
-                .that(member.getHostsCount() > 0, MemberIdentities::memberWithoutHosts)
+                .that(
+                        member.getHostsCount() > 0,
+                        () -> Errors.invalid(
+                                "member.hosts",
+                                "the member has no hosts",
+                                "Specify the DNS names and IP addresses that its certificate must be valid for."))
                 .atMost(DomainLimits.MEMBER_HOSTS_MAX, member.getHostsCount(), "member.hosts", "entries")
                 .that(
                         new TreeSet<>(member.getHostsList()).size() == member.getHostsCount(),
@@ -185,25 +193,11 @@ final class MemberIdentities {
         return record == null ? State.STATE_UNSPECIFIED : record.getState();
     }
 
-    private static ErrorDetail initialCertificateWithToken() {
-        return Errors.invalid(
-                "firstCertificate.tokenId",
-                "the certificate of an initial member cannot have a join token id or a batch id",
-                "Omit tokenId and batchId.");
-    }
-
     private static ErrorDetail invalidHost(String field, String host) {
         return Errors.invalid(
                 field,
                 "invalid host " + Check.quote(host),
                 "Specify a DNS name or an IP address, without brackets or a port.");
-    }
-
-    private static ErrorDetail memberWithoutHosts() {
-        return Errors.invalid(
-                "member.hosts",
-                "the member has no hosts",
-                "Specify the DNS names and IP addresses that its certificate must be valid for.");
     }
 
     private static ErrorDetail memberRemoved(String nodeId) {

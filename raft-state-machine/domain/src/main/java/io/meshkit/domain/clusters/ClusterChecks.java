@@ -5,7 +5,6 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
-import io.meshkit.v1.ErrorDetail;
 import java.util.List;
 
 /**
@@ -29,7 +28,9 @@ final class ClusterChecks {
     }
 
     static void checkOwners(Cluster cluster, Check check) {
-        check.that(cluster.getOwnersCount() > 0, ClusterChecks::noOwners);
+        check.that(
+                cluster.getOwnersCount() > 0,
+                () -> Errors.invalid("cluster.owners", "the cluster has no owners", "Specify at least one owner."));
     }
 
     /** Validates the fields that are set, without requiring any but the id. */
@@ -65,7 +66,10 @@ final class ClusterChecks {
             }
             check.that(
                     policy.getTargetsCount() > 0 || !ClusterKind.failsOverAutomatically(cluster),
-                    ClusterChecks::noFailoverTarget);
+                    () -> Errors.invalid(
+                            "cluster.failoverPolicy.targets",
+                            "automatic failover has no target",
+                            "Specify at least one cluster that can take over."));
             checkNoSelfReference("cluster.failoverPolicy.targets", policy.getTargetsList(), cluster, check);
         }
     }
@@ -81,16 +85,5 @@ final class ClusterChecks {
                         field,
                         "cluster " + cluster.getId() + " cannot appear in its own " + field,
                         "List only other clusters."));
-    }
-
-    private static ErrorDetail noOwners() {
-        return Errors.invalid("cluster.owners", "the cluster has no owners", "Specify at least one owner.");
-    }
-
-    private static ErrorDetail noFailoverTarget() {
-        return Errors.invalid(
-                "cluster.failoverPolicy.targets",
-                "automatic failover has no target",
-                "Specify at least one cluster that can take over.");
     }
 }

@@ -9,7 +9,6 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
-import io.meshkit.v1.ErrorDetail;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,12 @@ final class ConfigChecks {
     }
 
     static void checkText(ConfigText text, Check check) {
-        check.that(text.getFormat() != ConfigFormat.UNRECOGNIZED, ConfigChecks::unknownFormat);
+        check.that(
+                text.getFormat() != ConfigFormat.UNRECOGNIZED,
+                () -> Errors.invalid(
+                        "text.format",
+                        "the format of the text document is unknown",
+                        "Use TEXT, YAML, JSON or PROPERTIES."));
         checkSize("text.content", text.getContentBytes().size(), "bytes", check);
     }
 
@@ -146,10 +150,5 @@ final class ConfigChecks {
                 field + " is more than " + DomainLimits.CONFIG_DEPTH_MAX + " levels deep",
                 "Reduce the nesting of objects and arrays."));
         return true;
-    }
-
-    private static ErrorDetail unknownFormat() {
-        return Errors.invalid(
-                "text.format", "the format of the text document is unknown", "Use TEXT, YAML, JSON or PROPERTIES.");
     }
 }

@@ -15,7 +15,6 @@ import io.meshkit.domain.validation.Labels;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.DeleteConfigRequest;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
 import java.util.List;
@@ -59,14 +58,19 @@ public final class ConfigHandlers {
         check.optionalId("name", request.getName())
                 .that(
                         request.hasPatch() || request.getSetLabelsCount() + request.getRemoveLabelsCount() > 0,
-                        ConfigHandlers::patchMissing);
+                        () -> Errors.invalid("patch", "the patch is missing", "Send a JSON object."));
         Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
         ConfigChecks.checkDocument("patch", request.getPatch(), check);
     }
 
     private static void checkPut(PutConfigRequest request, Check check) {
         check.id("name", request.getName())
-                .that(request.hasDocument() != request.hasText(), ConfigHandlers::documentOrTextRequired)
+                .that(
+                        request.hasDocument() != request.hasText(),
+                        () -> Errors.invalid(
+                                "document",
+                                "exactly one of document and text is required",
+                                "Set either document to a JSON object, or text to a format and its content."))
                 .that(
                         !request.hasText() || !CONFIG.isSystemRecord(request.getName()),
                         () -> Errors.invalid(
@@ -131,16 +135,5 @@ public final class ConfigHandlers {
 
     private static String nameOf(PatchConfigRequest request) {
         return request.getName().isEmpty() ? ConfigKind.DEFAULT_NAME : request.getName();
-    }
-
-    private static ErrorDetail patchMissing() {
-        return Errors.invalid("patch", "the patch is missing", "Send a JSON object.");
-    }
-
-    private static ErrorDetail documentOrTextRequired() {
-        return Errors.invalid(
-                "document",
-                "exactly one of document and text is required",
-                "Set either document to a JSON object, or text to a format and its content.");
     }
 }

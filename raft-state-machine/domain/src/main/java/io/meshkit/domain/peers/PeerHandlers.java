@@ -105,7 +105,10 @@ public final class PeerHandlers {
         }
         if (request.hasDown()) {
             checkDown(request.getDown(), check);
-            check.that(!request.hasLeaseTtl(), PeerHandlers::downWithLease);
+            check.that(
+                    !request.hasLeaseTtl(),
+                    () -> Errors.invalid(
+                            "leaseTtl", "a peer that is registered as down cannot have a lease", "Omit leaseTtl."));
         }
     }
 
@@ -254,7 +257,12 @@ public final class PeerHandlers {
 
     private static void checkLabels(LabelPeerRequest request, Check check) {
         check.id("id", request.getId())
-                .that(request.getSetCount() + request.getRemoveCount() > 0, PeerHandlers::noLabels);
+                .that(
+                        request.getSetCount() + request.getRemoveCount() > 0,
+                        () -> Errors.invalid(
+                                "set",
+                                "the request contains no labels",
+                                "Specify at least one label to set or remove."));
         Labels.check(request.getSetMap(), "set", request.getRemoveList(), "remove", check);
     }
 
@@ -281,13 +289,5 @@ public final class PeerHandlers {
             return null;
         }
         return Errors.missingReference("peer.clusterId", "cluster", cluster, "Create the cluster first.");
-    }
-
-    private static ErrorDetail downWithLease() {
-        return Errors.invalid("leaseTtl", "a peer that is registered as down cannot have a lease", "Omit leaseTtl.");
-    }
-
-    private static ErrorDetail noLabels() {
-        return Errors.invalid("set", "the request contains no labels", "Specify at least one label to set or remove.");
     }
 }

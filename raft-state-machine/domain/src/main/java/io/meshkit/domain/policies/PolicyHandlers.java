@@ -13,7 +13,6 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ActionPolicyMutationResponse;
 import io.meshkit.v1.DeleteActionPolicyRequest;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PolicyRequirement;
 import io.meshkit.v1.PutActionPolicyRequest;
 import java.util.List;
@@ -56,7 +55,12 @@ public final class PolicyHandlers {
         check.id(field + "id", policy.getId())
                 .meta(field + "meta", policy.getMeta())
                 .text(field + "description", policy.getDescription())
-                .that(policy.getVerbsCount() > 0, PolicyHandlers::noVerbs)
+                .that(
+                        policy.getVerbsCount() > 0,
+                        () -> Errors.invalid(
+                                "actionPolicy.verbs",
+                                "the policy has no verbs",
+                                "Specify at least one RPC name, such as DrainPeer, or * for all mutations."))
                 .each(
                         field + "verbs",
                         policy.getVerbsCount(),
@@ -70,7 +74,10 @@ public final class PolicyHandlers {
                 .ids(field + "clusters", policy.getClustersList())
                 .that(
                         policy.getRequireReason() || policy.getRequireTicket() || policy.getRequiredApprovals() > 0,
-                        PolicyHandlers::noRequirements)
+                        () -> Errors.invalid(
+                                "actionPolicy.requireReason",
+                                "the policy has no requirements",
+                                "Set requireReason, requireTicket or requiredApprovals, or delete the policy."))
                 .that(
                         policy.getRequiredApprovals() >= 0
                                 && policy.getRequiredApprovals() <= DomainLimits.APPROVALS_REQUIRED_MAX,
@@ -81,9 +88,17 @@ public final class PolicyHandlers {
                                 DomainLimits.APPROVALS_REQUIRED_MAX))
                 .that(
                         policy.getTicketPattern().isEmpty() || policy.getRequireTicket(),
-                        PolicyHandlers::patternWithoutTicket);
+                        () -> Errors.invalid(
+                                "actionPolicy.ticketPattern",
+                                "the policy has a ticket pattern, but does not require a ticket",
+                                "Set requireTicket too."));
         if (policy.hasApprovalTtl()) {
-            check.that(policy.getRequiredApprovals() > 0, PolicyHandlers::ttlWithoutApprovals)
+            check.that(
+                            policy.getRequiredApprovals() > 0,
+                            () -> Errors.invalid(
+                                    "actionPolicy.approvalTtl",
+                                    "the policy has an approval TTL, but does not require approvals",
+                                    "Set requiredApprovals too."))
                     .duration(
                             field + "approvalTtl",
                             policy.getApprovalTtl(),
@@ -93,7 +108,10 @@ public final class PolicyHandlers {
         AccessChecks.checkGroups(field + "approvers", policy.getApproversList(), check);
         check.that(
                 policy.getApproversCount() == 0 || policy.getRequiredApprovals() > 0,
-                PolicyHandlers::approversWithoutApprovals);
+                () -> Errors.invalid(
+                        "actionPolicy.approvers",
+                        "the policy lists approvers, but does not require approvals",
+                        "Set requiredApprovals too."));
         TicketPattern.check(field + "ticketPattern", policy.getTicketPattern(), check);
     }
 
@@ -114,40 +132,5 @@ public final class PolicyHandlers {
     /** Returns true if the policy names the RPC, exactly or by its prefix. */
     public static boolean matchesRpc(ActionPolicy policy, String verb) {
         return ActionPolicies.matchesRpc(policy, verb);
-    }
-
-    private static ErrorDetail noVerbs() {
-        return Errors.invalid(
-                "actionPolicy.verbs",
-                "the policy has no verbs",
-                "Specify at least one RPC name, such as DrainPeer, or * for all mutations.");
-    }
-
-    private static ErrorDetail noRequirements() {
-        return Errors.invalid(
-                "actionPolicy.requireReason",
-                "the policy has no requirements",
-                "Set requireReason, requireTicket or requiredApprovals, or delete the policy.");
-    }
-
-    private static ErrorDetail patternWithoutTicket() {
-        return Errors.invalid(
-                "actionPolicy.ticketPattern",
-                "the policy has a ticket pattern, but does not require a ticket",
-                "Set requireTicket too.");
-    }
-
-    private static ErrorDetail ttlWithoutApprovals() {
-        return Errors.invalid(
-                "actionPolicy.approvalTtl",
-                "the policy has an approval TTL, but does not require approvals",
-                "Set requiredApprovals too.");
-    }
-
-    private static ErrorDetail approversWithoutApprovals() {
-        return Errors.invalid(
-                "actionPolicy.approvers",
-                "the policy lists approvers, but does not require approvals",
-                "Set requiredApprovals too.");
     }
 }

@@ -72,7 +72,10 @@ public final class CopyHandlers {
         for (CopiedRecord copiedRecord : records) {
             check.that(
                     copiedRecord.getRecord().getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
-                    CopyHandlers::unknownRecordKind);
+                    () -> Errors.invalid(
+                            "records",
+                            "the source region sent a record of a kind that this version does not support",
+                            "Upgrade this region."));
         }
     }
 
@@ -207,12 +210,5 @@ public final class CopyHandlers {
                     .setGeneration(lease.getGeneration() + 1)
                     .build());
         }
-    }
-
-    private static ErrorDetail unknownRecordKind() {
-        return Errors.invalid(
-                "records",
-                "the source region sent a record of a kind that this version does not support",
-                "Upgrade this region.");
     }
 }

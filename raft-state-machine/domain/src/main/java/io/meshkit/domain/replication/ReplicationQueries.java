@@ -72,7 +72,8 @@ public final class ReplicationQueries {
                                         request.getFromKey().toByteArray(),
                                         request.getToKey().toByteArray())
                                 < 0,
-                ReplicationQueries::invalidKeyRange);
+                () -> Errors.invalid(
+                        "toKey", "toKey must be greater than fromKey", "Use the nextKey values of earlier responses."));
         // Finds the first local revision after the requested position (0 if it is not retained), to hash the state just
         // before that revision.
         long resumeRevision = check.isClean() ? RegionStates.resumeRevision(view, request.getPosition()) : 0;
@@ -128,11 +129,6 @@ public final class ReplicationQueries {
             }
         }
         return to;
-    }
-
-    private static ErrorDetail invalidKeyRange() {
-        return Errors.invalid(
-                "toKey", "toKey must be greater than fromKey", "Use the nextKey values of earlier responses.");
     }
 
     private static ErrorDetail positionUnavailable(HashReplicatedRecordsRequest request) {

@@ -63,7 +63,10 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
 
     @Override
     public void check(RecoverRequest request, Check check) {
-        check.that(request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET, RecoverHandler::recoveryStepMissing);
+        check.that(
+                request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET,
+                () -> Errors.invalid(
+                        "begin", "the recovery request has no step", "Set one of load, begin or shardsAfter."));
         // Rejects records of a kind that this version does not know.
         RestoreHandler.checkKnown(request.getLoad().getRecordsList(), check);
     }
@@ -188,10 +191,6 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
         if (skipWait) {
             LeasePauses.clear(context);
         }
-    }
-
-    private static ErrorDetail recoveryStepMissing() {
-        return Errors.invalid("begin", "the recovery request has no step", "Set one of load, begin or shardsAfter.");
     }
 
     private static ErrorDetail otherRegionsExist(Replication replication) {

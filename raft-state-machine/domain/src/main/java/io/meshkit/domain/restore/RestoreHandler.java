@@ -66,7 +66,10 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         check.required("restoreId", request.getRestoreId(), "Choose an id, and use it in every step of the restore.")
                 .text("restoreId", request.getRestoreId(), ID_BYTES_MAX)
                 .text("begin.command", request.getBegin().getCommand(), COMMAND_BYTES_MAX)
-                .that(request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET, RestoreHandler::restoreStepMissing)
+                .that(
+                        request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET,
+                        () -> Errors.invalid(
+                                "begin", "the restore request has no step", "Set one of begin, part or finish."))
                 .that(
                         request.getBegin().getRevision() >= 0,
                         () -> Errors.negative(
@@ -78,7 +81,10 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         for (RegistryRecord record : records) {
             check.that(
                     record.getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
-                    RestoreHandler::unknownRecordKind);
+                    () -> Errors.invalid(
+                            "part.records",
+                            "the backup contains a record of a kind that this version does not support",
+                            "Upgrade the quorum to the version that created the backup."));
         }
     }
 
@@ -307,16 +313,5 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
                 .setWaitMs(waitMs)
                 .setAccessSkipped(runningRestore != null && runningRestore.getSkipsAccess());
         return Reply.Accepted.atCurrentRevision(response, context);
-    }
-
-    private static ErrorDetail restoreStepMissing() {
-        return Errors.invalid("begin", "the restore request has no step", "Set one of begin, part or finish.");
-    }
-
-    private static ErrorDetail unknownRecordKind() {
-        return Errors.invalid(
-                "part.records",
-                "the backup contains a record of a kind that this version does not support",
-                "Upgrade the quorum to the version that created the backup.");
     }
 }

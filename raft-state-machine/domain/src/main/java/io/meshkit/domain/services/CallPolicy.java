@@ -90,7 +90,12 @@ public final class CallPolicy {
     }
 
     static void check(Service service, Check check) {
-        check.that(!service.hasTimeout() || isValidTimeout(service.getTimeout()), CallPolicy::invalidTimeout)
+        check.that(
+                        !service.hasTimeout() || isValidTimeout(service.getTimeout()),
+                        () -> Errors.invalid(
+                                "service.timeout",
+                                "the timeout is out of range",
+                                "Specify 1 ms to 1 day, or omit it for no limit."))
                 .that(
                         service.getRetries() >= 0 && service.getRetries() <= RETRIES_MAX,
                         () -> Errors.outOfRange("service.retries", service.getRetries(), 0, RETRIES_MAX))
@@ -109,8 +114,16 @@ public final class CallPolicy {
                                         RETRY_CONDITIONS)))
                 .that(
                         !service.getTransport().equals("tcp") || !(service.hasTimeout() || service.getRetries() > 0),
-                        CallPolicy::callPolicyForTcp)
-                .that(!service.getTransport().equals("http") || !service.hasTls(), CallPolicy::tlsForHttp);
+                        () -> Errors.invalid(
+                                "service.transport",
+                                "a tcp service does not support call timeouts or retries",
+                                "Omit the timeout and the retries."))
+                .that(
+                        !service.getTransport().equals("http") || !service.hasTls(),
+                        () -> Errors.invalid(
+                                "service.tls",
+                                "TLS settings cannot be used with the transport http",
+                                "Use the transport https, or omit the TLS settings."));
         checkTls(service.getTls(), check);
         checkLimits(service, check);
         checkHostHeader(service, check);
@@ -119,7 +132,10 @@ public final class CallPolicy {
     private static void checkLimits(Service service, Check check) {
         check.that(
                         !service.hasConnectTimeout() || isValidTimeout(service.getConnectTimeout()),
-                        CallPolicy::invalidConnectTimeout)
+                        () -> Errors.invalid(
+                                "service.connectTimeout",
+                                "the connect timeout is out of range",
+                                "Specify 1 ms to 1 day, or omit it for the default."))
                 .that(
                         service.getMaxConcurrentCalls() >= 0,
                         () -> Errors.negative("service.maxConcurrentCalls", service.getMaxConcurrentCalls()))
@@ -139,7 +155,10 @@ public final class CallPolicy {
                                 "service.hostHeader",
                                 "invalid Host header " + Check.quote(host),
                                 "Specify a host name with an optional port, such as api.example.org:8443."))
-                .that(host.isEmpty() || !service.getTransport().equals("tcp"), CallPolicy::hostHeaderForTcp);
+                .that(
+                        host.isEmpty() || !service.getTransport().equals("tcp"),
+                        () -> Errors.invalid(
+                                "service.hostHeader", "a tcp service has no Host header", "Omit the Host header."));
     }
 
     private static boolean isValidTimeout(Duration timeout) {
@@ -183,12 +202,11 @@ public final class CallPolicy {
                         tls.getCaFile().isEmpty()
                                 || !tls.getServerName().isEmpty()
                                 || tls.getSubjectAltNamesCount() > 0,
-                        CallPolicy::caFileWithoutName);
-    }
-
-    private static ErrorDetail invalidTimeout() {
-        return Errors.invalid(
-                "service.timeout", "the timeout is out of range", "Specify 1 ms to 1 day, or omit it for no limit.");
+                        () -> Errors.invalid(
+                                "service.tls.serverName",
+                                "a CA file is set without a name to verify, so any certificate from its CAs would be"
+                                        + " accepted",
+                                "Set serverName or subjectAltNames."));
     }
 
     private static ErrorDetail retriesDisabled(String field) {
@@ -196,37 +214,5 @@ public final class CallPolicy {
                 field,
                 field + " is set, but the service has no retries",
                 "Set retries to a value from 1 to " + RETRIES_MAX + ".");
-    }
-
-    private static ErrorDetail callPolicyForTcp() {
-        return Errors.invalid(
-                "service.transport",
-                "a tcp service does not support call timeouts or retries",
-                "Omit the timeout and the retries.");
-    }
-
-    private static ErrorDetail tlsForHttp() {
-        return Errors.invalid(
-                "service.tls",
-                "TLS settings cannot be used with the transport http",
-                "Use the transport https, or omit the TLS settings.");
-    }
-
-    private static ErrorDetail invalidConnectTimeout() {
-        return Errors.invalid(
-                "service.connectTimeout",
-                "the connect timeout is out of range",
-                "Specify 1 ms to 1 day, or omit it for the default.");
-    }
-
-    private static ErrorDetail hostHeaderForTcp() {
-        return Errors.invalid("service.hostHeader", "a tcp service has no Host header", "Omit the Host header.");
-    }
-
-    private static ErrorDetail caFileWithoutName() {
-        return Errors.invalid(
-                "service.tls.serverName",
-                "a CA file is set without a name to verify, so any certificate from its CAs would be accepted",
-                "Set serverName or subjectAltNames.");
     }
 }

@@ -99,7 +99,10 @@ public final class ServiceHandlers {
                 .that(
                         service.getSubsetsCount() == 0
                                 || service.getSubsetsList().stream().anyMatch(subset -> subset.getWeight() > 0),
-                        ServiceHandlers::noWeightedSubset);
+                        () -> Errors.invalid(
+                                "service.subsets",
+                                "no subset of the service has a weight, so none would receive traffic",
+                                "Give at least one subset a weight above 0."));
         CallPolicy.check(service, check);
     }
 
@@ -112,12 +115,5 @@ public final class ServiceHandlers {
                         subset.getWeight() >= 0 && subset.getWeight() <= DomainLimits.SUBSET_WEIGHT_MAX,
                         () -> Errors.outOfRange(
                                 field + ".weight", subset.getWeight(), 0, DomainLimits.SUBSET_WEIGHT_MAX));
-    }
-
-    private static ErrorDetail noWeightedSubset() {
-        return Errors.invalid(
-                "service.subsets",
-                "no subset of the service has a weight, so none would receive traffic",
-                "Give at least one subset a weight above 0.");
     }
 }

@@ -141,7 +141,12 @@ public final class HoldHandlers {
 
     private static void check(ClaimRequest claimRequest, Check check, Runnable ownChecks) {
         WorkerHandlers.check(claimRequest.namespace(), claimRequest.nodeId(), claimRequest.leaseId(), check);
-        check.that(claimRequest.leaseId() > 0, HoldHandlers::leaseMissing);
+        check.that(
+                claimRequest.leaseId() > 0,
+                () -> Errors.invalid(
+                        "leaseId",
+                        "the worker's lease id is missing",
+                        "Pass the lease id from the worker's registration."));
         ownChecks.run();
         ShardReports.check(claimRequest.reports(), check);
         check.atMost(DomainLimits.SHARDS_PER_COMMAND_MAX, claimRequest.shards().size(), "shards", "elements");
@@ -277,10 +282,5 @@ public final class HoldHandlers {
 
     private static ShardClaimOutcome.Builder outcome(ShardClaim claim, ShardClaimOutcome.Kind kind) {
         return ShardClaimOutcome.newBuilder().setShardId(claim.getShardId()).setKind(kind);
-    }
-
-    private static ErrorDetail leaseMissing() {
-        return Errors.invalid(
-                "leaseId", "the worker's lease id is missing", "Pass the lease id from the worker's registration.");
     }
 }

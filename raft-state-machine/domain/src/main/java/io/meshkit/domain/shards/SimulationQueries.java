@@ -18,7 +18,6 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.Shard;
@@ -60,7 +59,12 @@ public final class SimulationQueries {
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        check.that(!candidates.isEmpty(), SimulationQueries::noPeersToSimulate);
+        check.that(
+                !candidates.isEmpty(),
+                () -> Errors.invalid(
+                        "nodes",
+                        "there is no active peer to place the shards on",
+                        "Register a peer, or specify the peer ids to simulate."));
         // Limit the points on the consistent-hash ring. Nodes in the request are always checked, but registered peers
         // only if the ring strategy is used.
         if (request.getNodesCount() > 0 || strategyId.equals(PlacementStrategies.RING)) {
@@ -149,12 +153,5 @@ public final class SimulationQueries {
             }
         }
         return shards;
-    }
-
-    private static ErrorDetail noPeersToSimulate() {
-        return Errors.invalid(
-                "nodes",
-                "there is no active peer to place the shards on",
-                "Register a peer, or specify the peer ids to simulate.");
     }
 }

@@ -284,7 +284,12 @@ public final class Check {
                         "Specify an etag with its quotes, or * to create the record only if it does not exist."));
         checkFencing(options);
         optionalId("options.approvalId", options.getApprovalId());
-        that(!options.getRequestApproval() || options.getApprovalId().isEmpty(), Check::approvalRequestedAndUsed);
+        that(
+                !options.getRequestApproval() || options.getApprovalId().isEmpty(),
+                () -> Errors.invalid(
+                        "options.requestApproval",
+                        "a mutation cannot both request an approval and use one",
+                        "First set only requestApproval. Once the request is approved, set only approvalId."));
         return that(
                 options.getExpectedVersion() >= 0,
                 () -> Errors.negative("options.expectedVersion", options.getExpectedVersion()));
@@ -303,7 +308,12 @@ public final class Check {
                         "options.fencingShard",
                         "invalid shard name " + quote(shard),
                         "Use the form NAMESPACE/SHARD_ID."));
-        that(shard.isEmpty() || options.getFencingScope().isEmpty(), Check::twoFencingSources);
+        that(
+                shard.isEmpty() || options.getFencingScope().isEmpty(),
+                () -> Errors.invalid(
+                        "options.fencingShard",
+                        "the fencing token has both an election scope and a shard",
+                        "Specify only the one that the token belongs to."));
         that(
                 options.getFencingToken() >= 0
                         && (options.getFencingScope().isEmpty() && shard.isEmpty()) == (options.getFencingToken() == 0),
@@ -433,20 +443,6 @@ public final class Check {
                 field,
                 field + " is " + Quantities.formatMs(ms) + ", which is out of range",
                 "Specify a duration from " + Quantities.formatMs(minMs) + " to " + Quantities.formatMs(maxMs) + ".");
-    }
-
-    private static ErrorDetail approvalRequestedAndUsed() {
-        return Errors.invalid(
-                "options.requestApproval",
-                "a mutation cannot both request an approval and use one",
-                "First set only requestApproval. Once the request is approved, set only approvalId.");
-    }
-
-    private static ErrorDetail twoFencingSources() {
-        return Errors.invalid(
-                "options.fencingShard",
-                "the fencing token has both an election scope and a shard",
-                "Specify only the one that the token belongs to.");
     }
 
     private static String enumNames(ProtocolMessageEnum value) {

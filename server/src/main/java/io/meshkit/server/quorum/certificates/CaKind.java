@@ -48,7 +48,11 @@ enum CaKind {
         return Stream.of(values())
                 .filter(kind -> kind.proto == proto)
                 .findFirst()
-                .orElseThrow(CaKind::missingCaKind);
+                .orElseThrow(() -> RegistryException.invalidField(
+                        "kind",
+                        "the kind of CA is missing or unknown",
+                        "Use AUTHORITY_KIND_CLIENT, AUTHORITY_KIND_WORKLOAD, AUTHORITY_KIND_MEMBER or"
+                                + " AUTHORITY_KIND_RAFT."));
     }
 
     /** Returns the name used by the command line and in metrics. */
@@ -95,12 +99,5 @@ enum CaKind {
     /** Returns the CA with which the reporting member signs certificates of this kind. */
     Optional<Authority> issuerOf(MemberAuthorities report) {
         return casIn(report).filter(Authority::getIssues).findFirst();
-    }
-
-    private static RegistryException missingCaKind() {
-        return RegistryException.invalidField(
-                "kind",
-                "the kind of CA is missing or unknown",
-                "Use AUTHORITY_KIND_CLIENT, AUTHORITY_KIND_WORKLOAD, AUTHORITY_KIND_MEMBER or AUTHORITY_KIND_RAFT.");
     }
 }

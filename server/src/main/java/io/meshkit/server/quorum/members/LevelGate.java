@@ -48,13 +48,11 @@ public record LevelGate(AutomaticUpgrade upgrade, Runnable requireStarted) imple
         } catch (RegistryException e) {
             return e;
         }
-        return upgrade.obstacle().orElseGet(LevelGate::raisingLevel);
-    }
-
-    private static RegistryException raisingLevel() {
-        return RegistryException.of(
-                ErrorCode.NO_QUORUM,
-                "the quorum is starting, and has not reached feature level " + FeatureLevel.OLDEST_SERVED + " yet",
-                "Retry in a moment. If this persists, run: omnirelay quorum status");
+        return upgrade.obstacle()
+                .orElseGet(() -> RegistryException.of(
+                        ErrorCode.NO_QUORUM,
+                        "the quorum is starting, and has not reached feature level " + FeatureLevel.OLDEST_SERVED
+                                + " yet",
+                        "Retry in a moment. If this persists, run: omnirelay quorum status"));
     }
 }

@@ -183,7 +183,10 @@ public final class LeadershipTransfer {
                 .flatMap(future -> tryAwait(future, statusDeadline).stream())
                 .max(Comparator.comparing(Candidate::ready).thenComparingLong(Candidate::logEndIndex))
                 .map(Candidate::member)
-                .orElseThrow(LeadershipTransfer::noSuccessor);
+                .orElseThrow(() -> RegistryException.precondition(
+                        "cannot transfer leadership, because no other member is reachable and healthy",
+                        "Start, repair or add another member first. To check the members, run: omnirelay quorum"
+                                + " status"));
     }
 
     private static <T> Optional<T> tryAwait(CompletableFuture<T> future, Deadline statusDeadline) {
@@ -192,12 +195,6 @@ public final class LeadershipTransfer {
         } catch (RegistryException e) {
             return Optional.empty();
         }
-    }
-
-    private static RegistryException noSuccessor() {
-        return RegistryException.precondition(
-                "cannot transfer leadership, because no other member is reachable and healthy",
-                "Start, repair or add another member first. To check the members, run: omnirelay quorum status");
     }
 
     private CompletableFuture<GetQuorumStatusResponse> status(NodeId member, Deadline deadline) {

@@ -27,13 +27,9 @@ public final class JoinTokenProvider implements AuthenticationProvider {
                 .filter(tokenId -> access.joinSecret(tokenId)
                         .filter(sha256 -> TokenText.matches(text, sha256))
                         .isPresent())
-                .orElseThrow(JoinTokenProvider::invalidJoinToken);
+                .orElseThrow(() -> new RefusedException("the join token is not valid", TokenProvider.TOKEN_HINT));
         return Optional.of(new Caller(
                 Caller.JOIN_METHOD + "/" + id,
                 Credential.newBuilder().setMethod(Caller.JOIN_METHOD).setId(id).build()));
-    }
-
-    private static RefusedException invalidJoinToken() {
-        return new RefusedException("the join token is not valid", TokenProvider.TOKEN_HINT);
     }
 }

@@ -49,7 +49,11 @@ public final class MtlsProvider implements AuthenticationProvider {
                             + " valid now. A workload whose certificate has expired must join again with a join"
                             + " token.");
         }
-        String id = certificate.spiffeId().orElseThrow(MtlsProvider::noSingleSpiffeId);
+        String id = certificate
+                .spiffeId()
+                .orElseThrow(() -> new RefusedException(
+                        "the client certificate must contain exactly one SPIFFE id",
+                        "Use a certificate with one spiffe:// URI among its subject alternative names."));
         Caller caller =
                 callers.computeIfAbsent(certificate.certificate(), clientCertificate -> caller(id, clientCertificate));
         if (issuedCertificates == null) {
@@ -85,11 +89,5 @@ public final class MtlsProvider implements AuthenticationProvider {
                         .addAllGroups(Spiffe.groups(id))
                         .setExpiresAtMs(certificate.getNotAfter().getTime())
                         .build());
-    }
-
-    private static RefusedException noSingleSpiffeId() {
-        return new RefusedException(
-                "the client certificate must contain exactly one SPIFFE id",
-                "Use a certificate with one spiffe:// URI among its subject alternative names.");
     }
 }

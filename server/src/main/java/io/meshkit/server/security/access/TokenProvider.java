@@ -32,14 +32,10 @@ public final class TokenProvider implements AuthenticationProvider {
         String id = TokenText.idOf(text);
         AccessState.Token token = access.token(id)
                 .filter(storedToken -> TokenText.matches(text, storedToken.sha256()))
-                .orElseThrow(TokenProvider::invalidBearerToken);
+                .orElseThrow(() -> new RefusedException("the bearer token is not valid", TOKEN_HINT));
         uses.recordUse(id);
         return Optional.of(new Caller(
                 token.principal(),
                 Credential.newBuilder().setMethod(Caller.TOKEN_METHOD).setId(id).build()));
-    }
-
-    private static RefusedException invalidBearerToken() {
-        return new RefusedException("the bearer token is not valid", TOKEN_HINT);
     }
 }
