@@ -64,7 +64,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "A quorum is the group of nodes that runs the registry. The mesh is what the registry stores: your"
                     + " services, their configuration, shards and locks. Add --help to a command to see its examples."
         },
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

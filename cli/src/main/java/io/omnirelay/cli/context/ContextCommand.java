@@ -43,7 +43,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "context",
         description = "Names the quorums and credentials that you work with, and selects one.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @IgnoredOptions("--consistency")
 public final class ContextCommand {

@@ -57,7 +57,6 @@ import picocli.CommandLine.Model.CommandSpec;
             "Each kind of record has the commands list, get, create, delete, watch and history, where they apply."
                     + " To change a record, update sets some of its fields, and put replaces it."
         },
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class MeshCommand {
     @Mixin

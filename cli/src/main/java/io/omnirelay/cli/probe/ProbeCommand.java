@@ -30,7 +30,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "probe",
         description = "Checks a quorum from outside, with mesh.read alone, and reports on it.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class ProbeCommand {
     private static final String DATA_DESCRIPTION = "Directory for results and reports. Default: ${DEFAULT-VALUE}.";

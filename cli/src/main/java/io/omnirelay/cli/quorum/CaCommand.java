@@ -39,7 +39,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "ca",
         description = "The quorum's certificate authorities: shows and rotates them while it runs.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")

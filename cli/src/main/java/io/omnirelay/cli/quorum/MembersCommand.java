@@ -35,7 +35,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "members",
         description = "The quorum's members: shows, adds, removes and replaces them while it runs.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")

@@ -30,7 +30,6 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "quorum",
         description = "Starts, stops and shows the nodes of the registry itself.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class QuorumCommand {
     /** The subcommands, in help order. */

@@ -24,7 +24,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "upgrade",
         description = "Restarts the members one at a time with the version of this command.",
-        synopsisSubcommandLabel = "[COMMAND]",
         addMethodSubcommands = false,
         footer = {
             "",

@@ -31,7 +31,6 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "server",
         description = "Runs one node of the registry in the foreground: server run --config FILE.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @IgnoredOptions("--consistency")
 public final class ServerCommand {

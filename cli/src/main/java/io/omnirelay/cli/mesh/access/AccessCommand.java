@@ -33,7 +33,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "access",
         description = "Manages access control: roles, bindings and tokens.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the parent command.
 public final class AccessCommand {
@@ -63,14 +62,16 @@ public final class AccessCommand {
     @Command(
             description = {
                 "Ends all access of a principal: revokes the bindings that name it, its certificates and its tokens.",
-                "A principal with a JWT or a certificate is also blocked until it gets a new binding, so that it loses the rights of its groups."
+                "A principal with a JWT or a certificate is also blocked until it gets a new binding, so that it loses"
+                        + " the rights of its groups."
             })
     int end(
             @Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL_HELP) String principal,
             @Option(
                             names = "--force",
                             description =
-                                    "Proceed even if the registry does not know the principal, or if this would remove all admin access.")
+                                    "Proceed even if the registry does not know the principal, or if this would remove"
+                                            + " all admin access.")
                     boolean force,
             @Mixin MutationFlags flags) {
         return new EndAccess(mesh, principal, force, flags).run();

@@ -23,7 +23,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bindings",
         description = "Manages bindings, which grant roles to principals and groups.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class BindingsCommand {
 

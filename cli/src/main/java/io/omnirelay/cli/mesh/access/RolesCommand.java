@@ -19,7 +19,6 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "roles",
         description = "Manages custom roles. mesh.observe, mesh.read, mesh.operate and mesh.admin are built in.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class RolesCommand {
 

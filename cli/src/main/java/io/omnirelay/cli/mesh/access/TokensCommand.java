@@ -40,7 +40,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "tokens",
         description = "Manages the bearer tokens that the registry issues.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class TokensCommand {

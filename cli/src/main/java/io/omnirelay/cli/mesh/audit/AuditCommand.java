@@ -40,7 +40,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "audit",
         description = "Shows the audit history: who changed what, when and why.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class AuditCommand {
@@ -59,8 +58,10 @@ public final class AuditCommand {
             @Option(
                             names = "--kind",
                             paramLabel = "KIND",
-                            description =
-                                    "peer, cluster, shard, config, leadership, role, binding, token, join_token, certificate, revocation, issuing_policy, member, action_policy, approval, namespace_quota, worker, rebalance_policy, rebalance_plan, service, experiment or replication.")
+                            description = "peer, cluster, shard, config, leadership, role, binding, token, join_token,"
+                                    + " certificate, revocation, issuing_policy, member, action_policy,"
+                                    + " approval, namespace_quota, worker, rebalance_policy, rebalance_plan,"
+                                    + " service, experiment or replication.")
                     @Nullable
                     String kind,
             @Option(

@@ -46,7 +46,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "backup",
         description = "Manages backups of the registry's records and their history.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class BackupCommand {

@@ -47,7 +47,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "bootstrap",
         description = "Manages join tokens and certificates for workloads and new members.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class BootstrapCommand {

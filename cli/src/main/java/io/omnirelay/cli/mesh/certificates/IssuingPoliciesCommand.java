@@ -16,6 +16,5 @@ import picocli.CommandLine.Command;
                     + " limits apply.",
             "Otherwise a request must be covered by a policy, and the most permissive covering policy sets its limits."
         },
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class IssuingPoliciesCommand {}

@@ -43,11 +43,7 @@ import picocli.CommandLine.ParentCommand;
  * to it. {@code failback} reverses such a failover.
  */
 @Manages(RecordGroup.CLUSTERS)
-@Command(
-        name = "clusters",
-        description = "Manages the clusters of the mesh.",
-        synopsisSubcommandLabel = "COMMAND",
-        addMethodSubcommands = false)
+@Command(name = "clusters", description = "Manages the clusters of the mesh.", addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class ClustersCommand {
     private static final String ID_HELP = "The cluster's id.";

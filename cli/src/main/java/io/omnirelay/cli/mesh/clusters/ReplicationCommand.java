@@ -51,7 +51,6 @@ import picocli.CommandLine.ParentCommand;
         name = "replication",
         description = "Manages regions: quorums that replicate the same records and can fail over to each other.",
         footer = {"", "To fail over: omnirelay mesh clusters promote REGION --reason TEXT --ticket TICKET"},
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class ReplicationCommand {

@@ -45,7 +45,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "config",
         description = "Manages config documents: files such as application.yml, and JSON objects.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class ConfigCommand {

@@ -22,11 +22,7 @@ import picocli.CommandLine.ParentCommand;
  * {@code omnirelay mesh debug}: lists or polls a node's downgrade events. A downgrade is a call that used a transport
  * or encoding other than the preferred one, such as JSON over HTTP/2.
  */
-@Command(
-        name = "debug",
-        description = "Shows diagnostics for troubleshooting.",
-        synopsisSubcommandLabel = "COMMAND",
-        addMethodSubcommands = false)
+@Command(name = "debug", description = "Shows diagnostics for troubleshooting.", addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
 public final class DebugCommand {

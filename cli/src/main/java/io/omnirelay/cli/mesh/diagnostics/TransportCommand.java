@@ -29,7 +29,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "transport",
         description = "Shows which transports clients use to reach the nodes.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")

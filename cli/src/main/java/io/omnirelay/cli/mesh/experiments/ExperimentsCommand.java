@@ -30,7 +30,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "experiments",
         description = "Injects faults into a minority of the quorum for a limited time.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class ExperimentsCommand {

@@ -28,7 +28,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "leaders",
         description = "Manages leader elections among your own processes.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class LeadersCommand {

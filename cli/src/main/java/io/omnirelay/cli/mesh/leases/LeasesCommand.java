@@ -28,7 +28,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "leases",
         description = "Shows the leases of peers and leaders, as tracked by the quorum's leader.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")

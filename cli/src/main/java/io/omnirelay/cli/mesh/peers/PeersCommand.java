@@ -55,7 +55,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "peers",
         description = "Manages peers: the registered instances of your services.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class PeersCommand {

@@ -23,11 +23,7 @@ import picocli.CommandLine.ParentCommand;
  * {@code omnirelay mesh versions}: shows the software, wire and API versions that peers (registered service instances)
  * have declared, for example to follow a rolling upgrade of the user's services.
  */
-@Command(
-        name = "versions",
-        description = "Shows the versions that peers support.",
-        synopsisSubcommandLabel = "COMMAND",
-        addMethodSubcommands = false)
+@Command(name = "versions", description = "Shows the versions that peers support.", addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class VersionsCommand {
 

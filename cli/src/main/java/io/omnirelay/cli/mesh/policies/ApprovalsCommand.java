@@ -13,6 +13,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "approvals",
         description = "Manages approvals: changes that wait for another person to approve them.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class ApprovalsCommand {}

@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "policies",
         description = "Manages policies that require a reason, a change ticket or approvals for changes.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class PoliciesCommand {
 

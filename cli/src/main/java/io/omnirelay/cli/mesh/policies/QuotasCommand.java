@@ -17,7 +17,6 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "quotas",
         description = "Manages quotas on the number of shards per namespace.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class QuotasCommand {
 

@@ -27,7 +27,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "probes",
         description = "Shows and runs the self-checks of all nodes, or of --node.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @IgnoredOptions("--consistency")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.

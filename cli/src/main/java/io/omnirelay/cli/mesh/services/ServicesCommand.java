@@ -52,7 +52,6 @@ import picocli.CommandLine.ParentCommand;
             "Every peer role is a service by default. A service record can select peers by label, split",
             "traffic between versions, prefer nearby peers, or route by shard."
         },
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class ServicesCommand {

@@ -41,7 +41,6 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "rebalance",
         description = "Shows how evenly shards are distributed, and manages rebalance plans.",
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class RebalanceCommand {

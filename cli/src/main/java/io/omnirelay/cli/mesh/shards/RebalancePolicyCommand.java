@@ -22,11 +22,7 @@ import picocli.CommandLine.ParentCommand;
  * when and to which service instances the registry moves its shards.
  */
 @Manages(RecordGroup.REBALANCE_POLICIES)
-@Command(
-        name = "policy",
-        description = "Manages the rebalance policy of each namespace.",
-        synopsisSubcommandLabel = "COMMAND",
-        addMethodSubcommands = false)
+@Command(name = "policy", description = "Manages the rebalance policy of each namespace.", addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class RebalancePolicyCommand {
     private static final String NAMESPACE_HELP = "The namespace.";

@@ -43,11 +43,7 @@ import picocli.CommandLine.ParentCommand;
  * <p>Most subcommands build a request, which {@link MeshCommand} sends and whose response it prints.
  */
 @Manages(RecordGroup.SHARDS)
-@Command(
-        name = "shards",
-        description = "Manages shards and their assignment to peers.",
-        synopsisSubcommandLabel = "COMMAND",
-        addMethodSubcommands = false)
+@Command(name = "shards", description = "Manages shards and their assignment to peers.", addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
 public final class ShardsCommand {
     private static final String NAMESPACE_HELP = "The shard's namespace.";

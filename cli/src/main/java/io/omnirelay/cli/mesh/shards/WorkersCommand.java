@@ -41,7 +41,6 @@ import picocli.CommandLine.ParentCommand;
             "Manages workers: the processes that work on shards.",
             "In Java the SDK does all of this; these commands are for scripts and other languages."
         },
-        synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
 public final class WorkersCommand {

@@ -37,7 +37,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "omnirelay chaos",
         description = "Runs fault scenarios and checks the results against their objectives.",
-        synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Exit code: 0 all valid, 1 any invalid, 2 any unknown or skipped, or an error."})
 public final class ChaosCommand {
     private static final String FILE_DESCRIPTION = "chaos-scenarios.yaml";
