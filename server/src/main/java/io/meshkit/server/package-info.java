@@ -1,4 +1,6 @@
-/** The registry server: configuration, wiring and controllers. No other module imports it. */
+/**
+ * The programs of the registry server. No other module imports it; docs/internals/architecture.md shows its packages.
+ */
 @NullMarked
 package io.meshkit.server;
 

@@ -11,12 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.omnirelay.cli.common.GlobalOptions;
-import io.omnirelay.transport.client.http3.FirstConnection;
-import io.omnirelay.transport.server.OmniRelayServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -188,12 +187,6 @@ class ArchitectureTest {
                                     "io.meshkit.storage..",
                                     "io.meshkit.domain.."))));
 
-    /**
-     * Layers that may still be empty but for their package-info. A rule about an empty layer holds vacuously:
-     * take a layer out of this set as soon as it has a class; in the end the set is empty.
-     */
-    private static final Set<String> NOT_WRITTEN_YET = Set.of();
-
     /** Of {@code java.io}, what reads and writes memory only. */
     private static final DescribedPredicate<JavaClass> IN_MEMORY = belongToAnyOf(
             ByteArrayInputStream.class,
@@ -226,9 +219,8 @@ class ArchitectureTest {
         List<JavaClass> found =
                 CLASSES.stream().filter(resideInAPackage(layer.root() + "..")).toList();
         assertThat(found).as("classes scanned of %s", layer.root()).isNotEmpty();
-        if (!NOT_WRITTEN_YET.contains(layer.root())) {
-            assertThat(found).as("classes of %s", layer.root()).anyMatch(c -> !isPackageInfo(c));
-        }
+
+        assertThat(found).as("classes of %s", layer.root()).anyMatch(c -> !isPackageInfo(c));
     }
 
     @ParameterizedTest
@@ -240,7 +232,6 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(OURS.and(DescribedPredicate.not(own.or(layer.mayImport())))
                         .as("are outside what %s may import".formatted(layer.root())))
-                .allowEmptyShould(NOT_WRITTEN_YET.contains(layer.root()))
                 .check(CLASSES);
     }
 
@@ -289,7 +280,6 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(
                         DescribedPredicate.not(mayImport.or(primitive())).as("are outside what the domain may import"))
-                .allowEmptyShould(NOT_WRITTEN_YET.contains("io.meshkit.domain"))
                 .check(CLASSES);
     }
 
@@ -312,7 +302,6 @@ class ArchitectureTest {
                 .resideInAPackage("io.meshkit.domain..")
                 .should()
                 .dependOnClassesThat(threadsAndIo)
-                .allowEmptyShould(NOT_WRITTEN_YET.contains("io.meshkit.domain"))
                 .check(CLASSES);
     }
 
@@ -326,7 +315,6 @@ class ArchitectureTest {
                 .callMethod(HashMap.class, "newHashMap", int.class)
                 .orShould()
                 .callMethod(HashSet.class, "newHashSet", int.class)
-                .allowEmptyShould(NOT_WRITTEN_YET.contains("io.meshkit.domain"))
                 .check(CLASSES);
     }
 
@@ -358,7 +346,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage("io.meshkit.server..")
                 .and()
-                .resideOutsideOfPackage("io.meshkit.server.replication")
+                .resideOutsideOfPackage("io.meshkit.server.leader.replication")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.meshkit.client..")
@@ -414,10 +402,7 @@ class ArchitectureTest {
         "io.omnirelay.cli.quorum.process, picocli.. io.omnirelay.cli.quorum",
         "io.meshkit.domain.rows, io.meshkit.domain.kernel io.meshkit.domain.validation",
         "io.meshkit.domain.validation, io.meshkit.domain.kernel io.meshkit.domain.rows",
-        "io.meshkit.server.config, io.meshkit.server.jwt",
-        "io.meshkit.server.access, io.meshkit.server.reload",
-        "io.meshkit.server.lifecycle, io.meshkit.server.wiring io.meshkit.server.memory io.meshkit.server.systemd",
-        "io.meshkit.server.wiring, io.meshkit.server io.meshkit.server.memory io.meshkit.server.systemd"
+        "io.meshkit.server.node, io.meshkit.server.node.memory"
     })
     void lowerPackage_importsNothingAboveIt(String lower, String above) {
         noClasses()
@@ -429,9 +414,42 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** The server's packages from the bottom up, each with those that it may import. None imports the programs. */
+    @ParameterizedTest
+    @CsvSource({
+        "runtime, ''",
+        "security, runtime",
+        "quorum, runtime security",
+        "api, runtime security quorum",
+        "leader, runtime security quorum api",
+        "discovery, runtime security quorum api",
+        "observe, runtime security quorum leader",
+        "node, runtime security quorum api leader discovery observe"
+    })
+    void serverPackage_importsOnlyThoseBelowIt(String name, String below) {
+        String[] allowed = Stream.of((name + " " + below).strip().split(" "))
+                .map(each -> "io.meshkit.server." + each + "..")
+                .toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAPackage(allowed[0])
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.meshkit.server..")
+                        .and(DescribedPredicate.not(resideInAnyPackage(allowed))))
+                .check(CLASSES);
+    }
+
+    @Test
+    void server_hasNoOtherPackages() {
+        assertThat(CLASSES.getPackage("io.meshkit.server").getSubpackages())
+                .extracting(JavaPackage::getRelativeName)
+                .containsExactlyInAnyOrder(
+                        "runtime", "security", "quorum", "api", "leader", "discovery", "observe", "node");
+    }
+
     /**
-     * The exceptions follow from classes that the user docs show. In each case, one public package has both an entry
-     * point and the types that the code behind it uses.
+     * The user docs show both the SDK's entry points and the types that the code behind them uses, such as ShardHandler,
+     * in one package. Only moving all that code into the same package would remove this exception.
      */
     @Test
     void packages_haveNoCycles() {
@@ -440,8 +458,6 @@ class ArchitectureTest {
                 .beFreeOfCycles()
                 .ignoreDependency(
                         resideInAPackage("io.meshkit.client.internal.."), resideInAPackage("io.meshkit.client"))
-                .ignoreDependency(
-                        belongToAnyOf(OmniRelayServer.class, FirstConnection.class), DescribedPredicate.alwaysTrue())
                 .check(CLASSES);
     }
 

@@ -1,4 +1,7 @@
-/** Creates the components of a node and connects them. */
+/**
+ * Creates the components of a node and connects them. {@link io.meshkit.server.node.ClientApiWiring} lists the
+ * features.
+ */
 @NullMarked
 package io.meshkit.server.node;
 

@@ -1,4 +1,4 @@
-/** Call deadlines, and waiting for futures within them. No wait outlasts the call's deadline or its cancellation. */
+/** The caller, deadline and handler of a call, and calls to other members.  No wait outlasts its deadline. */
 @NullMarked
 package io.meshkit.server.runtime.calls;
 

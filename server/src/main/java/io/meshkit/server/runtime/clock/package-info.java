@@ -1,6 +1,6 @@
 /**
  * The time of a node. Each node has one {@link io.meshkit.server.runtime.clock.NodeClock}, which it is given when it starts.
- * Only this package reads the wall clock of the system; the build checks that. The package {@code clocksync}
+ * Only this package reads the wall clock of the system; the build checks that. The package {@code quorum.clocks}
  * compares this clock with those of the other members.
  */
 @NullMarked

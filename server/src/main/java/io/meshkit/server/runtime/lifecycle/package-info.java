@@ -1,4 +1,4 @@
-/** The steps in which a node starts and stops, and the hooks that are notified of them. */
+/** The steps in which a node starts and stops, its background loops, and what it reports to systemd. */
 @NullMarked
 package io.meshkit.server.runtime.lifecycle;
 
