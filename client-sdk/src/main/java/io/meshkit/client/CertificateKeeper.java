@@ -6,9 +6,9 @@ import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.supervision.Supervisor;
+import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.threads.Scheduler;
-import io.meshkit.client.internal.threads.SerialExecutor;
 import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.DaemonThreads;
 import java.io.IOException;
@@ -142,7 +142,7 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
                     executor::shutdownNow,
                     new Supervisor(scheduler, RetryPolicy.DEFAULT)
                             .start(TaskStatus.Kind.CERTIFICATE_KEEPER, directory.toString()),
-                    new SerialExecutor(ClientThreads.CALLBACKS));
+                    Callbacks.inOrder(ClientThreads.CALLBACKS));
         } catch (RegistryException e) {
             executor.shutdownNow();
             throw e;

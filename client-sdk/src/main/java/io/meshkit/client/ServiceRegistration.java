@@ -11,8 +11,8 @@ import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Requests;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Blocking;
+import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.ClientThreads;
-import io.meshkit.client.internal.threads.SerialExecutor;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerDown;
 import io.meshkit.v1.PeerHealth;
@@ -63,7 +63,7 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
     private final Executor listenerExecutor;
 
     /** Runs the steps of the registration, which wait for calls but never for the application's code. */
-    private final Executor serialExecutor = new SerialExecutor(ClientThreads.BACKGROUND);
+    private final Executor serialExecutor = Callbacks.inOrder(ClientThreads.BACKGROUND);
 
     /** Completes when the peer has left or that has failed; null until the registration is closed. */
     private @Nullable CompletableFuture<?> deregistration;

@@ -17,7 +17,7 @@ import io.meshkit.client.internal.shards.WorkerEventLoop;
 import io.meshkit.client.internal.shards.WorkerLease;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Supervision;
-import io.meshkit.client.internal.threads.SerialExecutor;
+import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.v1.ListWorkersRequest;
 import io.meshkit.v1.OwnershipServiceGrpc;
 import io.meshkit.v1.PageRequest;
@@ -148,7 +148,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
                 .setNamespace(namespace)
                 .setNodeId(peer.peerId())
                 .build();
-        this.listenerExecutor = new SerialExecutor(context.callbacks());
+        this.listenerExecutor = Callbacks.inOrder(context.callbacks());
         this.eventLoop = new WorkerEventLoop(context);
         this.threads = new HandlerThreads(context.callbacks(), context::schedule);
         IdempotentRetry calls = new IdempotentRetry(context, eventLoop, supervision, options.leaseTtl());

@@ -57,7 +57,7 @@ public interface Exchange {
     boolean isWritable();
 
     /** Sets the number of unsent bytes at which {@link #isWritable} turns false. Call it before the first write. */
-    default void setWritableThreshold(int bytes) {}
+    void setWritableThreshold(int bytes);
 
     /** Sets the callback that runs on an I/O thread whenever {@link #isWritable} turns true. */
     void onWritable(Runnable callback);
@@ -66,22 +66,16 @@ public interface Exchange {
     CompletableFuture<Boolean> ended();
 
     /** Completes once the whole response has been submitted, even if still unread, or the exchange has ended. */
-    default CompletableFuture<?> answered() {
-        return ended();
-    }
+    CompletableFuture<?> answered();
 
-    /** Returns the memory accounting of this exchange's connection. The result is not public API. */
-    default ClientConnection client() {
-        return ClientConnection.unlimited();
-    }
+    /** Returns the memory accounting of this exchange's connection. */
+    ClientConnection client();
 
-    /** Returns the reservation of the request's memory in the server's budget. Its type is not public API. */
-    default SharedPool.Claim requestMemory() {
-        return client().claimRequest(this::abort);
-    }
+    /** Returns the reservation of the request's memory in the server's budget. */
+    SharedPool.Claim requestMemory();
 
     /** Counts the response's size against the connection's memory budget. Aborts the exchange if it does not fit. */
-    default void chargeAnswer(int bytes) {}
+    void chargeAnswer(int bytes);
 
     /** Returns the scheduler for this exchange's timers. Its tasks must not block. */
     ScheduledExecutorService timer();

@@ -4,7 +4,6 @@ import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.threads.Scheduler;
-import io.meshkit.client.internal.threads.SerialExecutor;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +26,7 @@ final class EventQueue {
     private static final int EVENTS_MAX = 50_000;
 
     private final Scheduler scheduler;
-    private final Executor executor = new SerialExecutor(ClientThreads.BACKGROUND);
+    private final Executor executor = Callbacks.inOrder(ClientThreads.BACKGROUND);
     private final AtomicInteger size = new AtomicInteger();
     private final Set<CompletableFuture<Boolean>> waits = ConcurrentHashMap.newKeySet();
     private volatile boolean stalled;

@@ -1,6 +1,6 @@
 package io.meshkit.client.internal.shards;
 
-import io.meshkit.client.internal.threads.SerialExecutor;
+import io.meshkit.client.internal.threads.Callbacks;
 import java.util.concurrent.Executor;
 
 /**
@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
  */
 public final class WorkerEventLoop implements Executor {
     private final OwnerContext context;
-    private final Executor serialExecutor = new SerialExecutor(Runnable::run);
+    private final Executor serialExecutor = Callbacks.inOrder(Runnable::run);
 
     public WorkerEventLoop(OwnerContext context) {
         this.context = context;

@@ -1,8 +1,8 @@
 package io.meshkit.client.internal.supervision;
 
 import io.meshkit.client.BackgroundTask;
+import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.ClientThreads;
-import io.meshkit.client.internal.threads.SerialExecutor;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * threads that report problems. {@link ProblemLog} limits the rate of warnings, and thereby this queue.
  */
 final class BackgroundLog implements Supervisor.Log {
-    private final Executor writer = new SerialExecutor(ClientThreads.CALLBACKS);
+    private final Executor writer = Callbacks.inOrder(ClientThreads.CALLBACKS);
 
     @Override
     public void warn(String message, @Nullable Throwable cause) {

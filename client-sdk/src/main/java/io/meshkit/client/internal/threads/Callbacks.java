@@ -1,5 +1,6 @@
 package io.meshkit.client.internal.threads;
 
+import io.omnirelay.transport.internal.SerialExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -71,15 +72,17 @@ public final class Callbacks {
         if (isExecutorStuck.compareAndSet(false, true)) {
             LoggerFactory.getLogger("io.meshkit.client.BackgroundTask")
                     .warn(
-                            "The callback executor has not started a callback within {} s, so the client runs it on a thread"
-                                    + " of its own. Next step: Give the executor more threads, and do not let it discard tasks.",
+                            "The callback executor has not started a callback within {} s, so the client runs it on a"
+                                    + " thread"
+                                    + " of its own. Next step: Give the executor more threads, and do not let it"
+                                    + " discard tasks.",
                             START_TIMEOUT_SECONDS);
         }
     }
 
     /** Returns an executor that calls listeners one at a time, in order. */
     public Executor newSerialExecutor() {
-        return new SerialExecutor(this::executeListener);
+        return inOrder(this::executeListener);
     }
 
     private static void submit(Executor executor, Runnable task) {
@@ -99,5 +102,11 @@ public final class Callbacks {
             LoggerFactory.getLogger(Callbacks.class)
                     .warn("Ignoring an exception from {}; the client keeps running", description, e);
         }
+    }
+
+    /** Returns an executor that runs tasks one at a time, in order, on the given one, and logs their exceptions. */
+    public static Executor inOrder(Executor executor) {
+        Executor serial = new SerialExecutor(executor);
+        return task -> serial.execute(() -> invoke("a background step", task));
     }
 }

@@ -26,7 +26,7 @@ import io.omnirelay.transport.grpc.wire.LoopQueue;
 import io.omnirelay.transport.grpc.wire.MessageReader;
 import io.omnirelay.transport.grpc.wire.MessageWriter;
 import io.omnirelay.transport.internal.Progress;
-import io.omnirelay.transport.rest.SerialExecutor;
+import io.omnirelay.transport.internal.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.omnirelay.transport.rest;
+package io.omnirelay.transport.internal;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,4 +1,4 @@
-package io.omnirelay.transport.rest;
+package io.omnirelay.transport.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
