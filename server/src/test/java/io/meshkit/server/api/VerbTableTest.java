@@ -34,12 +34,12 @@ class VerbTableTest {
         int from = page.indexOf(HEAD) + HEAD.length();
         int to = page.indexOf("\n\n", from) + 1;
         String wanted = Contract.rpcs().stream().map(VerbTableTest::row).collect(Collectors.joining());
-        if (Boolean.getBoolean("golden.write")) {
+        if (Boolean.getBoolean("golden.update")) {
             Files.writeString(PAGE, page.substring(0, from) + wanted + page.substring(to));
             return;
         }
         assertThat(page.substring(from, to))
-                .as("rewrite it with -Dtest.jvm.args=-Dgolden.write=true, and look at who may what")
+                .as("rewrite it with -Dtest.jvm.args=-Dgolden.update=true, and look at who may what")
                 .isEqualTo(wanted);
     }
 

@@ -40,11 +40,11 @@ class MetricFamiliesTest {
     @Test
     void page_isWhatTheTableSays() throws Exception {
         String wanted = page();
-        if (Boolean.getBoolean("golden.write")) {
+        if (Boolean.getBoolean("golden.update")) {
             Files.writeString(PAGE, wanted);
         }
         assertThat(Files.readString(PAGE))
-                .as("rewrite it with -Dtest.jvm.args=-Dgolden.write=true")
+                .as("rewrite it with -Dtest.jvm.args=-Dgolden.update=true")
                 .isEqualTo(wanted);
     }
 

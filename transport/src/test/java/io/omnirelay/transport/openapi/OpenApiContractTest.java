@@ -220,11 +220,11 @@ class OpenApiContractTest {
     void part_isAsInItsGolden(String file, String place) throws IOException {
         byte[] actual = (JsonWriter.indented(at(document, place.split(" "))) + "\n").getBytes(UTF_8);
         Path golden = GOLDEN.resolve(file);
-        if (Boolean.getBoolean("golden.write")) {
+        if (Boolean.getBoolean("golden.update")) {
             Files.write(golden, actual);
         }
         assertThat(new String(actual, StandardCharsets.UTF_8))
-                .as("%s; -Dtest.jvm.args=-Dgolden.write=true writes it anew", golden)
+                .as("%s; -Dtest.jvm.args=-Dgolden.update=true writes it anew", golden)
                 .isEqualTo(Files.readString(golden));
     }
 

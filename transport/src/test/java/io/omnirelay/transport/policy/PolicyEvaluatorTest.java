@@ -255,11 +255,11 @@ class PolicyEvaluatorTest {
 
     private static void golden(String name, String actual) throws Exception {
         Path file = Path.of("src/test/resources/golden", name);
-        if (Boolean.getBoolean("golden.write")) {
+        if (Boolean.getBoolean("golden.update")) {
             Files.writeString(file, actual);
         }
         assertThat(actual)
-                .as("rewrite it with -Dtest.jvm.args=-Dgolden.write=true")
+                .as("rewrite it with -Dtest.jvm.args=-Dgolden.update=true")
                 .isEqualTo(Files.readString(file));
     }
 
