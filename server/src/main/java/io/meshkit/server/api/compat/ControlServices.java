@@ -67,7 +67,6 @@ public final class ControlServices {
     private final String node;
     private final InstantSource clock;
 
-    
     public ControlServices(Reads reads, RpcHandlers rpcs, WatchRpcHandlers watches, String node, InstantSource clock) {
         this.reads = new ControlReads(reads::execute, (request, deadline) ->
                 (ListLeasesResponse) rpcs.handle(request, Principal.current(), deadline));
