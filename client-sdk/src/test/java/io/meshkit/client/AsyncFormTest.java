@@ -73,8 +73,13 @@ class AsyncFormTest {
     @ParameterizedTest
     @MethodSource("facades")
     void everyMethodThatWaits_hasAnAsynchronousForm(Class<?> facade) {
-        List<Method> waiting = Arrays.stream(facade.getDeclaredMethods())
+        // The plain methods may be in a generated superclass.
+        List<Method> methods = Stream.of(facade, facade.getSuperclass())
+                .filter(type -> type != Object.class)
+                .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
+                .toList();
+        List<Method> waiting = methods.stream()
                 .filter(method -> !method.getName().endsWith("Async"))
                 // Begins to keep a lease alive, and returns at once.
                 .filter(method -> method.getReturnType() != LeaseHandle.class)
@@ -82,7 +87,11 @@ class AsyncFormTest {
                 .filter(method -> method.getReturnType() != ConfigReporter.class)
                 .toList();
         assertThat(waiting).isNotEmpty().allSatisfy(method -> {
-            Method async = facade.getMethod(method.getName() + "Async", method.getParameterTypes());
+            Method async = methods.stream()
+                    .filter(each -> each.getName().equals(method.getName() + "Async")
+                            && Arrays.equals(each.getParameterTypes(), method.getParameterTypes()))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError(method + " has no asynchronous form"));
             assertThat(async.getGenericReturnType().getTypeName())
                     .isEqualTo("java.util.concurrent.CompletableFuture<%s>"
                             .formatted(answer(method.getGenericReturnType())
