@@ -1,6 +1,8 @@
 package io.omnirelay.cli;
 
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.mesh.RecordWrite;
+import io.omnirelay.cli.mesh.kinds.FieldOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,37 +43,9 @@ final class EmptyValues {
     /** These commands register only their own processes, so none of their own options selects records. */
     private static final Set<String> WITHOUT_TARGET = Set.of("mesh run", "mesh agent");
 
-    private static final Set<String> PEER_FIELDS = Set.of(
-            "--role",
-            "--cluster",
-            "--region",
-            "--zone",
-            "--mesh-version",
-            "--wire-version",
-            "--api-version",
-            "--capability");
-
-    private static final Set<String> CLUSTER_FIELDS =
-            Set.of("--region", "--owner", "--dependency", "--failover-target");
-
-    /** The options whose empty value clears a field or leaves it at its default, and lifts no limit. */
+    /** Besides the clearable fields of the descriptors, the options whose empty value clears a field or leaves it at its default, and lifts no limit. */
     private static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
-            Map.entry("mesh peers create", PEER_FIELDS),
-            Map.entry("mesh peers update", PEER_FIELDS),
-            Map.entry("mesh clusters create", CLUSTER_FIELDS),
-            Map.entry("mesh clusters update", CLUSTER_FIELDS),
-            Map.entry("mesh shards put", Set.of("--owner", "--leader", "--strategy")),
             Map.entry("mesh shards assign", Set.of("--owner", "--leader")),
-            Map.entry("mesh shards rebalance policy put", Set.of("--strategy", "--prefer")),
-            Map.entry(
-                    "mesh services put",
-                    Set.of(
-                            "--endpoint",
-                            "--shard-namespace",
-                            "--retry-on",
-                            "--host-header",
-                            "--tls-server-name",
-                            "--tls-ca-file")),
             // Released scripts pass an empty prefix for the root folder.
             Map.entry("mesh config import", Set.of("--prefix")),
             Map.entry("mesh leaders campaign", Set.of("--kind")),
@@ -130,11 +104,13 @@ final class EmptyValues {
         String path = command.qualifiedName()
                 .substring(command.root().name().length())
                 .strip();
-        // An update that is derived from put has the same options.
-        String putPath = ALLOWED.containsKey(path) ? path : path.replaceFirst(" update$", " put");
+        // A create that is derived from put has nothing to clear.
+        boolean createsOnly = command.name().equals("create")
+                && command.mixins().values().stream().anyMatch(mixin -> mixin.userObject() instanceof RecordWrite);
         boolean isCommon = argument instanceof OptionSpec option && CommonOptions.isCommon(option);
         return ALWAYS_ALLOWED.contains(name(argument))
-                || ALLOWED.getOrDefault(putPath, Set.of()).contains(name(argument))
+                || ALLOWED.getOrDefault(path, Set.of()).contains(name(argument))
+                || (FieldOption.isClearable(argument) && !createsOnly)
                 || (WITHOUT_TARGET.contains(path) && !isCommon);
     }
 

@@ -29,7 +29,7 @@ final class ClusterDescriptor extends RecordDescriptor<Cluster> {
                 .commaSeparated();
         search("id");
 
-        filter(field("--region REGION", "region"));
+        filter(field("--region REGION", "region").clearable());
         field(
                 "--state STATE",
                 "state",
@@ -37,9 +37,11 @@ final class ClusterDescriptor extends RecordDescriptor<Cluster> {
         field("--priority N", "priority", "Priority, 0 to 1000; higher is preferred.")
                 .as(Integer.class);
         field("--owner OWNER", "owners", "An owner responsible for the cluster. Repeatable.")
+                .clearable()
                 .commaSeparated()
                 .appended();
         field("--dependency ID", "dependencies", "A cluster that this one depends on. Repeatable.")
+                .clearable()
                 .commaSeparated()
                 .appended();
         field(
@@ -58,6 +60,7 @@ final class ClusterDescriptor extends RecordDescriptor<Cluster> {
                         "--failover-target ID",
                         "failover_policy.targets",
                         "A cluster that can take over, best first. Repeatable.")
+                .clearable()
                 .commaSeparated();
         field(
                 "--unhealthy-for TIME",

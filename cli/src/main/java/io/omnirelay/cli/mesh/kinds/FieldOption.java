@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -20,6 +21,8 @@ public final class FieldOption {
     /** Help lists these options before the command's own, which have picocli's default of -1. */
     public static final int HELP_ORDER = -2;
 
+    private static final String CLEARABLE = "clearable";
+
     private final String syntax;
     private final String path;
     private final String[] help;
@@ -27,6 +30,7 @@ public final class FieldOption {
     private Class<?>[] elementTypes = {};
     private String separator = "";
     private boolean isAppended;
+    private boolean isClearable;
     private BiConsumer<Message.Builder, Object> setter;
 
     /**
@@ -70,6 +74,17 @@ public final class FieldOption {
         return this;
     }
 
+    /** Accepts an empty value, which clears the field. Others refuse it, because an unset variable must not lift a limit. */
+    FieldOption clearable() {
+        isClearable = true;
+        return this;
+    }
+
+    /** Returns true if the argument is the option of a clearable field. */
+    public static boolean isClearable(ArgSpec argument) {
+        return CLEARABLE.equals(argument.userObject());
+    }
+
     /** Sets the field with code of its own. */
     @SuppressWarnings("unchecked") // The descriptor names the types of its record and of this option.
     <B extends Message.Builder, V> FieldOption setBy(BiConsumer<B, V> code) {
@@ -97,7 +112,8 @@ public final class FieldOption {
     public void addTo(CommandSpec command) {
         OptionSpec.Builder option = OptionSpec.builder(names().toArray(String[]::new))
                 .description(help)
-                .order(HELP_ORDER);
+                .order(HELP_ORDER)
+                .userObject(isClearable ? CLEARABLE : "");
         if (syntax.endsWith(name())) {
             option.type(Boolean.class).arity("0");
         } else {

@@ -52,18 +52,25 @@ final class PeerDescriptor extends RecordDescriptor<Peer> {
         columns.state("STATUS", RecordSummaries::status);
         filter(column(
                 "ROLE",
-                field("--role ROLE", "role", "The peer's role, which is the name of its service, for example web.")));
-        filter(column("CLUSTER", field("--cluster ID", "cluster_id", "The cluster that the peer belongs to.")));
-        filter(column("REGION", field("--region REGION", "region")));
-        column("ZONE", field("--zone ZONE", "zone"));
-        column("MESH", field("--mesh-version VERSION", "mesh_version"));
+                field("--role ROLE", "role", "The peer's role, which is the name of its service, for example web.")
+                        .clearable()));
+        filter(column(
+                "CLUSTER",
+                field("--cluster ID", "cluster_id", "The cluster that the peer belongs to.")
+                        .clearable()));
+        filter(column("REGION", field("--region REGION", "region").clearable()));
+        column("ZONE", field("--zone ZONE", "zone").clearable());
+        column("MESH", field("--mesh-version VERSION", "mesh_version").clearable());
         field("--wire-version VERSION", "wire_versions", "Repeatable.")
+                .clearable()
                 .commaSeparated()
                 .appended();
         field("--api-version VERSION", "api_versions", "Repeatable.")
+                .clearable()
                 .commaSeparated()
                 .appended();
         field("--capability NAME", "capabilities", "Repeatable.")
+                .clearable()
                 .commaSeparated()
                 .appended();
         field(

@@ -55,10 +55,12 @@ final class RebalancePolicyDescriptor extends RecordDescriptor<RebalancePolicy> 
                 "clusters",
                 "best (the clusters that service discovery prefers) or all (passive ones too). Default: best for a new"
                         + " policy, and otherwise unchanged.");
-        field("--strategy ID", "strategy_id", "The placement strategy to prefer. Default: none.");
+        field("--strategy ID", "strategy_id", "The placement strategy to prefer. Default: none.")
+                .clearable();
         field("--exclude NODE", "excluded_nodes", "A node that gets no shards. Repeatable.")
                 .commaSeparated();
         field("--prefer NODE", "preferred_nodes", "A node that is preferred for shards. Repeatable.")
+                .clearable()
                 .commaSeparated();
         field(
                         "--weight SCORER=0-100",

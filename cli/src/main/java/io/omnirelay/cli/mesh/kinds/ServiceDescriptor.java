@@ -28,10 +28,12 @@ final class ServiceDescriptor extends RecordDescriptor<Service> {
         field("--cluster ID", "clusters", ServiceTexts.CLUSTER_HELP).repeatable();
         field("--selector SELECTOR", "label_selector", "Select peers by their labels.");
         field(
-                "--endpoint TRANSPORT",
-                "transport",
-                "The peer endpoint to use: grpc, http2, http, https or tcp. Default: the first of these that the peer"
-                        + " has.");
+                        "--endpoint TRANSPORT",
+                        "transport",
+                        "The peer endpoint to use: grpc, http2, http, https or tcp. Default: the first of these that"
+                                + " the peer"
+                                + " has.")
+                .clearable();
         field("--port PORT", "port", "Port to use instead of the endpoint's port.")
                 .as(Integer.class);
         field("--locality NEAR", "locality", "Have clients prefer peers in their own zone or region.");
@@ -40,9 +42,10 @@ final class ServiceDescriptor extends RecordDescriptor<Service> {
                 .commaSeparated()
                 .setBy(ServiceDescriptor::setSplit);
         field(
-                "--shard-namespace NAMESPACE",
-                "shard_namespace",
-                "Route calls with the header x-meshkit-shard to the holder of that shard in this namespace.");
+                        "--shard-namespace NAMESPACE",
+                        "shard_namespace",
+                        "Route calls with the header x-meshkit-shard to the holder of that shard in this namespace.")
+                .clearable();
         field(
                 "--call-timeout DURATION",
                 "timeout",
@@ -53,6 +56,7 @@ final class ServiceDescriptor extends RecordDescriptor<Service> {
                         "--retry-on FAILURE",
                         "retry_on",
                         "The failures to retry. Default: connect-failure,refused-stream,unavailable.")
+                .clearable()
                 .commaSeparated();
         field(
                 "--connect-timeout DURATION",
@@ -68,22 +72,25 @@ final class ServiceDescriptor extends RecordDescriptor<Service> {
                         "max_concurrent_retries",
                         "How many calls each Envoy may retry at once. Default: a quarter of the limit on calls.")
                 .as(Integer.class);
-        field("--host-header HOST", "host_header", "The Host header that Envoy sends. Default: the caller's header.");
+        field("--host-header HOST", "host_header", "The Host header that Envoy sends. Default: the caller's header.")
+                .clearable();
         field("--tls", "tls", "Have Envoy call the peers over TLS. The other --tls options imply this.")
                 .setBy(ServiceDescriptor::setTls);
         field(
-                "--tls-server-name HOST",
-                "tls.server_name",
-                "The host name that Envoy sends in the handshake, and verifies unless --tls-san is given.");
+                        "--tls-server-name HOST",
+                        "tls.server_name",
+                        "The host name that Envoy sends in the handshake, and verifies unless --tls-san is given.")
+                .clearable();
         field(
                         "--tls-san NAME",
                         "tls.subject_alt_names",
                         "A DNS name or SPIFFE ID that Envoy accepts in a peer's certificate. Repeatable.")
                 .repeatable();
         field(
-                "--tls-ca-file PATH",
-                "tls.ca_file",
-                "The trusted CAs, as a file on the machine of each Envoy. Default: the registry's CA.");
+                        "--tls-ca-file PATH",
+                        "tls.ca_file",
+                        "The trusted CAs, as a file on the machine of each Envoy. Default: the registry's CA.")
+                .clearable();
         field("--description TEXT", "description", "Free-text description.");
         labels("Label to set on the service itself. Repeatable.");
 

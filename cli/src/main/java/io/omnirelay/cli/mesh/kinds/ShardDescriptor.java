@@ -39,9 +39,10 @@ final class ShardDescriptor extends RecordDescriptor<Shard> {
         selector("Label selector: key=value, key!=value, key, !key, separated by commas.");
         search("id");
 
-        field("--strategy ID", "strategy_id", "Placement strategy, such as rendezvous, ring or locality.");
-        field("--owner PEER", "owner_node_id");
-        field("--leader PEER", "leader_id");
+        field("--strategy ID", "strategy_id", "Placement strategy, such as rendezvous, ring or locality.")
+                .clearable();
+        field("--owner PEER", "owner_node_id").clearable();
+        field("--leader PEER", "leader_id").clearable();
         field("--capacity NUMBER", "capacity_hint").as(Double.class);
         field("--status STATUS", "status", "New status: active, draining, paused, disabled.");
         labels("Repeatable.");
