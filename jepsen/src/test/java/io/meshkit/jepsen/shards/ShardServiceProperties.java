@@ -114,7 +114,7 @@ class ShardServiceProperties {
             }
             case 5 -> {
                 world.crashCauses.add(newId);
-                worker.process.kill();
+                world.kill(worker);
                 return worker.id + " dies";
             }
             case 6, 7 -> {

@@ -171,7 +171,7 @@ class ShardServiceTest {
         List<SimWorker> oldWorkers = world.liveWorkers();
         SimWorker unlucky = world.worker("unlucky").start();
         world.passSeconds(20);
-        unlucky.process.kill();
+        world.kill(unlucky);
         world.passSeconds(15);
         world.resetCounts();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.client.OwnedShard;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.jepsen.shards.SimWorker.Callback;
 import io.meshkit.v1.RebalanceState;
 import io.meshkit.v1.RebalanceStatus;
 import io.meshkit.v1.SetShardStatusRequest;
@@ -12,6 +13,7 @@ import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.UpsertShardRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +45,9 @@ final class ShardWorld implements AutoCloseable {
 
     boolean isDatabaseDown;
 
+    /** The callbacks that throw while the database is down. */
+    Set<Callback> databaseUsers = EnumSet.of(Callback.ACQUIRED);
+
     /** The shards that no worker can start. */
     final Set<String> corruptShards = new HashSet<>();
 
@@ -53,6 +58,11 @@ final class ShardWorld implements AutoCloseable {
     boolean keepsIds = true;
 
     int crashCount;
+
+    /** How often a worker has acquired a shard that a worker with another id had before. */
+    int moveCount;
+
+    private long unservedMs;
 
     /** The different causes for which workers have died. */
     final Set<String> crashCauses = new HashSet<>();
@@ -67,6 +77,8 @@ final class ShardWorld implements AutoCloseable {
         SimWorker holder;
         OwnedShard handle;
         boolean isServing;
+        String lastHolderId;
+        long unservedFromMs;
         long idleSinceMs = -1;
         long knownIdleFromMs;
         long idleMsMax;
@@ -109,6 +121,7 @@ final class ShardWorld implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             String id = "s" + i;
             if (services.putIfAbsent(namespace + "/" + id, new Service(namespace, id)) == null) {
+                services.get(namespace + "/" + id).unservedFromMs = time.ms();
                 registry.call(UpsertShardRequest.newBuilder()
                         .setShard(Shard.newBuilder().setNamespace(namespace).setShardId(id))
                         .build());
@@ -125,13 +138,32 @@ final class ShardWorld implements AutoCloseable {
                 .build());
     }
 
+    /** Kills the process for good. */
+    void kill(SimWorker worker) {
+        worker.process.kill();
+        services.values().stream().filter(service -> service.holder == worker).forEach(this::endService);
+    }
+
     /** Kills the process. Its supervisor starts another one. */
     void crash(SimWorker worker) {
         crashCount++;
-        worker.process.kill();
-        String nextId = keepsIds ? worker.id : worker.id.split("\\.", -1)[0] + "." + time.ms();
-        if (!worker.isStopping) {
-            time.afterMs(RESTART_DELAY_MS, () -> worker.successor(nextId).start());
+        kill(worker);
+        String nextId = keepsIds ? worker.id : newId(worker);
+        time.afterMs(RESTART_DELAY_MS, () -> {
+            if (!worker.isStopping) {
+                worker.restarted = worker.successor(nextId).start();
+            }
+        });
+    }
+
+    String newId(SimWorker predecessor) {
+        return predecessor.id.split("\\.", -1)[0] + "." + time.ms();
+    }
+
+    private void endService(Service service) {
+        if (service.isServing) {
+            service.isServing = false;
+            service.unservedFromMs = time.ms();
         }
     }
 
@@ -144,22 +176,26 @@ final class ShardWorld implements AutoCloseable {
         if (service.isHeld() || (service.handle != null && service.handle.epoch() >= shard.epoch())) {
             violation(worker.id + " has acquired " + shard + ", although another worker had " + service.handle);
         }
+        endService(service);
+        moveCount += service.lastHolderId == null || service.lastHolderId.equals(worker.id) ? 0 : 1;
+        service.lastHolderId = worker.id;
         service.holder = worker;
         service.handle = shard;
-        service.isServing = false;
     }
 
     void onServing(SimWorker worker, OwnedShard shard) {
         Service service = service(shard);
-        service.isServing |= service.holder == worker && service.handle == shard;
+        if (service.holder == worker && service.handle == shard && worker.process.isAlive()) {
+            service.isServing = true;
+            unservedMs += time.ms() - service.unservedFromMs;
+        }
     }
 
-    /** Returns false if the worker had already stopped serving the shard. */
-    boolean onStopped(SimWorker worker, OwnedShard shard) {
+    void onStopped(SimWorker worker, OwnedShard shard) {
         Service service = service(shard);
-        boolean wasServing = service.isServing && service.holder == worker && service.handle == shard;
-        service.isServing &= !wasServing;
-        return wasServing;
+        if (service.holder == worker && service.handle == shard) {
+            endService(service);
+        }
     }
 
     void violation(String description) {
@@ -208,9 +244,12 @@ final class ShardWorld implements AutoCloseable {
     void resetCounts() {
         for (Service service : services.values()) {
             service.idleMsMax = 0;
+            service.unservedFromMs = time.ms();
             service.idleSinceMs = service.idleSinceMs < 0 ? -1 : time.ms();
         }
         registry.moveCount = 0;
+        moveCount = 0;
+        unservedMs = 0;
         crashCount = 0;
     }
 
@@ -221,6 +260,15 @@ final class ShardWorld implements AutoCloseable {
                         .max()
                         .orElse(0)
                 / 1000.0;
+    }
+
+    /** Returns the sum of the times for which each shard has not been served. */
+    double unservedSeconds() {
+        long ongoingMs = services.values().stream()
+                .filter(service -> !service.isServing)
+                .mapToLong(service -> time.ms() - service.unservedFromMs)
+                .sum();
+        return (unservedMs + ongoingMs) / 1000.0;
     }
 
     /** Returns the id of the worker that serves each shard, by namespace and shard id. */

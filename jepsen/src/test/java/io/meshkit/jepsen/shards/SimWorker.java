@@ -7,9 +7,11 @@ import io.meshkit.client.ShardOwnerOptions;
 import io.meshkit.v1.Peer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -26,10 +28,17 @@ final class SimWorker implements ShardHandler {
         CRASHES
     }
 
-    private static final long CRASH_DELAY_MS = 3_000;
+    enum Callback {
+        PREPARE,
+        DISCARD,
+        ACQUIRED,
+        RELEASED,
+        LOST
+    }
 
     final String id;
     Health health = Health.HEALTHY;
+    long crashDelayMs = 3_000;
     long prepareMs;
     long acquireMs;
     long releaseMs;
@@ -38,7 +47,11 @@ final class SimWorker implements ShardHandler {
     SimProcess process;
     boolean isStopping;
 
+    /** The process that its supervisor has started after a crash. */
+    SimWorker restarted;
+
     private final ShardWorld world;
+    private final Set<OwnedShard> lostShards = new HashSet<>();
     private final List<Runnable> hangingCalls = new ArrayList<>();
 
     /** The last call for each shard, to check the order that {@link ShardHandler} promises. */
@@ -69,6 +82,7 @@ final class SimWorker implements ShardHandler {
     SimWorker successor(String newId) {
         return new SimWorker(world, newId).with(next -> {
             next.health = health;
+            next.crashDelayMs = crashDelayMs;
             next.prepareMs = prepareMs;
             next.acquireMs = acquireMs;
             next.releaseMs = releaseMs;
@@ -77,9 +91,16 @@ final class SimWorker implements ShardHandler {
         });
     }
 
+    /** Returns the process that runs in its place now. */
+    SimWorker latest() {
+        return restarted == null ? this : restarted.latest();
+    }
+
     void stop() {
         isStopping = true;
-        process.stop();
+        if (process.isAlive()) {
+            process.stop();
+        }
     }
 
     /** Ends the worker's fault. The calls that were hanging go on. */
@@ -100,12 +121,19 @@ final class SimWorker implements ShardHandler {
     public void prepare(IncomingShard shard) throws InterruptedException {
         record(shard.namespace(), shard.id(), "preparing", "idle");
         process.sleep(prepareMs);
+        if (lacksDatabase(Callback.PREPARE)) {
+            record(shard.namespace(), shard.id(), "idle", "preparing");
+            throw outage();
+        }
         record(shard.namespace(), shard.id(), "prepared", "preparing");
     }
 
     @Override
     public void discard(IncomingShard shard) {
         record(shard.namespace(), shard.id(), "idle", "prepared");
+        if (lacksDatabase(Callback.DISCARD)) {
+            throw outage();
+        }
     }
 
     @Override
@@ -116,29 +144,36 @@ final class SimWorker implements ShardHandler {
         if (health == Health.HANGS) {
             world.time.block(hangingCalls::add);
         }
-        if (health == Health.THROWS || world.isDatabaseDown || world.corruptShards.contains(shard.id())) {
+        if (health == Health.THROWS || lacksDatabase(Callback.ACQUIRED) || world.corruptShards.contains(shard.id())) {
             record(shard.namespace(), shard.id(), "idle", "starting");
-            throw new IllegalStateException(world.isDatabaseDown ? "the database is down" : "wrong password");
+            throw lacksDatabase(Callback.ACQUIRED) ? outage() : new IllegalStateException("wrong password");
         }
-        Long crashDelayMs =
-                health == Health.CRASHES ? Long.valueOf(CRASH_DELAY_MS) : world.crashDelayMsByShard.get(shard.id());
-        if (crashDelayMs != null) {
-            process.schedule(() -> world.crash(this), TimeUnit.MILLISECONDS.toNanos(crashDelayMs));
+        Long delayMs =
+                health == Health.CRASHES ? Long.valueOf(crashDelayMs) : world.crashDelayMsByShard.get(shard.id());
+        if (delayMs != null) {
+            process.schedule(() -> world.crash(this), TimeUnit.MILLISECONDS.toNanos(delayMs));
         }
         record(shard.namespace(), shard.id(), "serving", "starting");
         world.onServing(this, shard);
     }
 
+    /** Stops the work, and then saves its position in the database. */
     @Override
     public CompletionStage<?> released(OwnedShard shard) {
-        record(shard.namespace(), shard.id(), "releasing", "serving");
+        record(shard.namespace(), shard.id(), "releasing", "serving", "unsaved");
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         process.schedule(
                 () -> {
-                    if (world.onStopped(this, shard)) {
-                        record(shard.namespace(), shard.id(), "idle", "releasing");
+                    world.onStopped(this, shard);
+                    boolean fails = lacksDatabase(Callback.RELEASED);
+                    if (!lostShards.contains(shard)) {
+                        record(shard.namespace(), shard.id(), fails ? "unsaved" : "idle", "releasing");
                     }
-                    stopped.complete(null);
+                    if (fails) {
+                        stopped.completeExceptionally(outage());
+                    } else {
+                        stopped.complete(null);
+                    }
                 },
                 TimeUnit.MILLISECONDS.toNanos(releaseMs));
         return stopped;
@@ -146,7 +181,19 @@ final class SimWorker implements ShardHandler {
 
     @Override
     public void lost(OwnedShard shard) {
-        record(shard.namespace(), shard.id(), "idle", "serving", "releasing");
+        record(shard.namespace(), shard.id(), "idle", "serving", "releasing", "unsaved");
+        lostShards.add(shard);
         world.onStopped(this, shard);
+        if (lacksDatabase(Callback.LOST)) {
+            throw outage();
+        }
+    }
+
+    private boolean lacksDatabase(Callback callback) {
+        return world.isDatabaseDown && world.databaseUsers.contains(callback);
+    }
+
+    private static IllegalStateException outage() {
+        return new IllegalStateException("the database is down");
     }
 }
