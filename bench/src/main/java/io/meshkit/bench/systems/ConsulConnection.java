@@ -8,6 +8,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +51,7 @@ public final class ConsulConnection implements AutoCloseable {
 
     /** Creates a connection that, on first use, goes to the first of these ports that accepts it. */
     public ConsulConnection(List<Integer> ports) {
-        this.ports = List.copyOf(ports);
+        this.ports = new ArrayList<>(ports);
     }
 
     /** Connects if necessary, and returns the agent's port. */
@@ -105,6 +107,8 @@ public final class ConsulConnection implements AutoCloseable {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             response = readResponse(new BufferedInputStream(socket.getInputStream()));
         } catch (IOException e) {
+            // A dying agent can still accept connections, so the next call tries it last.
+            Collections.rotate(ports, -1 - ports.indexOf(socket.getPort()));
             close();
             throw e;
         }
