@@ -52,9 +52,9 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     private static final int WORKERS_MAX = 500;
     /**
      * After the worker retires (asks for its shards to be moved), this long without a change means that no other worker
-     * is taking over. It is long enough for a Raft leader election.
+     * is taking over. It is long enough for a new worker's trial, or for a Raft leader election.
      */
-    private static final Duration HANDOVER_IDLE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration HANDOVER_IDLE_TIMEOUT = Duration.ofSeconds(13);
 
     /**
      * The timeout of the request to retire. It allows for a Raft leader election, during which released shards would be

@@ -323,7 +323,7 @@ class ShardOwnerTest {
         ShardOwner owner = own(a);
         own(b);
         owner.startClosing();
-        world.pass(Duration.ofSeconds(5));
+        world.pass(Duration.ofSeconds(14));
         assertThat(a.reported).containsExactly("+1", "-1", "ended");
         assertThat(registry.worker("a")).isNull();
     }

@@ -1,7 +1,9 @@
 package io.meshkit.client.internal.shards;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.internal.shards.ShardSlot.Phase;
+import io.meshkit.client.internal.shards.ShardClaims.OutcomeCallback;
+import io.meshkit.client.internal.shards.ShardSlot.Claim;
+import io.meshkit.client.internal.shards.ShardSlot.State;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardClaimOutcome;
@@ -25,10 +27,8 @@ import org.jspecify.annotations.Nullable;
  * shard. Every event ends in {@link #reconcile}, which takes a shard's next step. Used only on the worker's event loop.
  *
  * <pre>
- *   FREE ─► CLAIMING ─► CLAIMED ─ prepared ─► STARTING ─► SERVING ─ reassigned ─► STOPPING ─► DRAINING ─┐
- *    ▲                                           │           └─ lease expiring ─► LOSING ◄───────┘      │
- *    │                                           └─ overdue and reassigned ─► ABANDONING ◄┘             │
- *    └─ released ◄─ RELEASING ◄─ STOPPED ◄────────────────────────────────────────┴─────────────────────┘
+ *   IDLE ─ assigned ─► PREPARING ─► SERVING ─ reassigned or lost ─► RELEASING ─► IDLE
+ *                          └──────► FAILED, until the step is retried ◄─┘
  * </pre>
  *
  * <p>A shard that another worker serves is prepared before the claim, because the claim makes that worker stop.
@@ -52,6 +52,8 @@ public final class ShardSlots {
     private final ShardClaims claims;
     private final SlotReports reports;
     private final SlotWork work;
+    private final Retries retries;
+    private final Map<String, HeldShard> heldShards;
     private final BiConsumer<Long, @Nullable RegistryException> onRejected;
     private final Runnable onIdle;
     private final Map<String, ShardSlot> slots = new HashMap<>();
@@ -59,7 +61,6 @@ public final class ShardSlots {
     private @Nullable LeaseGuard leaseGuard;
     private boolean claimingEnabled = true;
     private boolean retainShards = true;
-    private int busyCount;
     private int releasingCount;
     private long lastChangeNanos;
 
@@ -87,8 +88,10 @@ public final class ShardSlots {
         this.reports = reports;
         this.onRejected = onRejected;
         this.onIdle = onIdle;
+        this.heldShards = heldShards;
+        this.retries = new Retries(context, eventLoop, this::retry);
         this.work = new SlotWork(
-                context, eventLoop, handler, claims, reports, heldShards, slots.values(), this::enter, this::reconcile);
+                context, eventLoop, handler, claims, reports, heldShards, retries, this::enter, this::reconcile);
     }
 
     /** Starts or resumes claiming shards under this lease. */
@@ -112,12 +115,12 @@ public final class ShardSlots {
         leaseGuard = null;
         currentLeaseId = 0;
         claims.setLease(0);
+        releasingCount = 0;
         for (ShardSlot slot : slots.values()) {
-            if (slot.phase == Phase.CLAIMING || slot.phase == Phase.RELEASING) {
-                enter(slot, Phase.FREE);
-            }
-            slot.lastReport = null;
+            slot.request = null;
+            slot.forgetReport();
         }
+        retries.retryAll();
         reconcileAll();
     }
 
@@ -150,7 +153,7 @@ public final class ShardSlots {
         ShardFailure failure = record.getLastFailure();
         if (failure.getKind() != ShardFailure.Kind.START || !failure.getNodeId().equals(record.getOwnerNodeId())) {
             // The failure of the previous holder may have replaced what this worker has reported.
-            slot.lastReport = null;
+            slot.forgetReport();
         }
         slot.retainUntilNanos = null;
         slot.claimDeferredUntilNanos = lastChangeNanos;
@@ -216,7 +219,7 @@ public final class ShardSlots {
 
     /** Returns the number of shards on which handlers are working. */
     public int busyCount() {
-        return busyCount;
+        return heldShards.size();
     }
 
     /** Returns the number of releases that the registry has not confirmed yet. */
@@ -228,22 +231,25 @@ public final class ShardSlots {
     public long idleNanos() {
         long now = context.nanoTime();
         boolean handingOver = slots.values().stream()
-                .anyMatch(slot -> slot.phase == Phase.STOPPING
-                        || slot.phase == Phase.DRAINING
-                        || (slot.phase.isBusy() && slot.isAwaitingNewOwner(now)));
+                .anyMatch(slot -> slot.shard != null
+                        && (slot.isAwaitingNewOwner(now)
+                                || (slot.state != State.SERVING
+                                        && slot.state != State.PREPARING
+                                        && slot.shard.isOwned())));
         return handingOver ? 0 : now - lastChangeNanos;
     }
 
-    /** Deals with slow handlers and failed starts, and confirms claims that predate a failover. Must be called periodically. */
+    /** Deals with slow handlers, and confirms claims that predate a failover. Must be called periodically. */
     public void checkPeriodically() {
         long now = context.nanoTime();
         for (ShardSlot slot : slots.values()) {
-            slot.reportIfSlow(now);
+            if (slot.call != null && slot.shard != null) {
+                slot.call.reportIfSlow(slot.id, slot.supervision, now);
+            }
             reports.check(slot, now);
             work.abandonIfStuck(slot);
             confirm(slot);
         }
-        work.retryFailedStartIfDue(now);
     }
 
     /**
@@ -257,7 +263,7 @@ public final class ShardSlots {
             return;
         }
         slot.reclaimInFlight = true;
-        claims.claim(slot.id, slot.epoch, (outcome, rejection) -> {
+        claims.claim(slot.id, shard.epoch(), (outcome, rejection) -> {
             if (slot.shard != shard) {
                 return;
             }
@@ -268,13 +274,13 @@ public final class ShardSlots {
             } else if (isHeld && outcome.getEpoch() == shard.epoch()) {
                 slot.failoversAtClaim = failovers;
                 // The failover may have lost the reports too.
-                slot.lastReport = null;
-                if (slot.phase == Phase.SERVING) {
-                    reports.started(slot.id, slot.epoch, 0);
+                slot.forgetReport();
+                if (slot.state == State.SERVING) {
+                    reports.started(slot.id, shard.epoch(), 0);
                 }
             } else {
                 if (isHeld) {
-                    slot.recordClaim(currentLeaseId, outcome.getEpoch());
+                    slot.claim = new Claim(currentLeaseId, outcome.getEpoch());
                 }
                 shard.end();
                 reconcile(slot);
@@ -298,7 +304,8 @@ public final class ShardSlots {
     void releaseStrayClaim(Shard record) {
         ShardSlot slot = slots.computeIfAbsent(
                 record.getShardId(), id -> new ShardSlot(id, supervision.part(), context.nanoTime()));
-        slot.strayHolder = record.getHolder();
+        slot.strayClaim =
+                new Claim(record.getHolder().getLeaseId(), record.getHolder().getEpoch());
         reconcile(slot);
     }
 
@@ -306,67 +313,101 @@ public final class ShardSlots {
         List.copyOf(slots.values()).forEach(this::reconcile);
     }
 
+    /** Takes the next step. A request or a call that is under way reconciles the slot again when it ends. */
     private void reconcile(ShardSlot slot) {
-        HeldShard shard = slot.shard;
-        boolean lost = shard != null && !shard.isOwned();
         if (slot.assignedRecord == null
                 || !claimingEnabled
                 || (slot.preparation != null && slot.preparation.isCancelled())) {
             work.cancelPreparation(slot);
         }
-        switch (slot.phase) {
-            case FREE -> claim(slot);
-            case CLAIMED -> start(slot);
-            case SERVING -> {
-                if (lost) {
-                    work.lose(slot);
-                } else if (!retainShards
-                        || (slot.assignedRecord == null && !slot.isAwaitingNewOwner(context.nanoTime()))) {
-                    work.stop(slot);
-                }
-            }
-            case DRAINING -> {
-                if (lost) {
-                    work.lose(slot);
-                }
-            }
-            case STOPPED -> release(slot);
-            // The operation in progress reconciles the slot when it finishes.
-            case CLAIMING, STARTING, STOPPING, LOSING, ABANDONING, RELEASING -> {}
+        if (slot.request != null) {
+            return;
+        }
+        if (slot.shard != null) {
+            reconcileWork(slot, slot.shard);
+        } else if (slot.claim == null) {
+            claim(slot);
+        } else if (slot.state == State.PREPARING) {
+            start(slot, slot.claim);
+        } else if (slot.state == State.RELEASING) {
+            release(slot, slot.claim);
         }
     }
 
-    private void enter(ShardSlot slot, Phase phase) {
-        busyCount += (phase.isBusy() ? 1 : 0) - (slot.phase.isBusy() ? 1 : 0);
-        releasingCount += (phase == Phase.RELEASING ? 1 : 0) - (slot.phase == Phase.RELEASING ? 1 : 0);
-        if (busyCount == 0 && (slot.phase.isBusy() || (slot.phase == Phase.RELEASING && releasingCount == 0))) {
+    private void reconcileWork(ShardSlot slot, HeldShard shard) {
+        boolean mayLose = slot.state == State.SERVING
+                || slot.state == State.FAILED
+                || (slot.call != null && slot.call.hasReturnedStage);
+        if (mayLose && !shard.isOwned()) {
+            work.lose(slot, shard);
+        } else if (slot.state == State.SERVING
+                && (!retainShards || (slot.assignedRecord == null && !slot.isAwaitingNewOwner(context.nanoTime())))) {
+            work.stop(slot, shard);
+        }
+    }
+
+    private void retry(ShardSlot slot) {
+        HeldShard shard = slot.shard;
+        if (shard == null) {
+            enter(slot, slot.claim == null ? State.IDLE : State.RELEASING);
+            reconcile(slot);
+        } else if (shard.isOwned()) {
+            work.stop(slot, shard);
+        } else {
+            work.lose(slot, shard);
+        }
+    }
+
+    private void enter(ShardSlot slot, State state) {
+        if (state == State.FAILED) {
+            retries.add(slot);
+        } else {
+            retries.remove(slot);
+        }
+        // The last handler has stopped, or the last release is confirmed.
+        if (heldShards.isEmpty()
+                && (state == State.RELEASING || (slot.state == State.RELEASING && releasingCount == 0))) {
             eventLoop.execute(onIdle);
         }
-        slot.enter(phase, context.nanoTime());
-        lastChangeNanos = slot.phaseStartNanos;
+        slot.state = state;
+        lastChangeNanos = context.nanoTime();
+    }
+
+    /** Sends a claim or a release. Its outcome is ignored if the lease has ended meanwhile. */
+    private static OutcomeCallback request(ShardSlot slot, OutcomeCallback callback) {
+        slot.request = callback;
+        return (outcome, rejection) -> {
+            if (slot.request == callback) {
+                slot.request = null;
+                callback.accept(outcome, rejection);
+            }
+        };
     }
 
     private void claim(ShardSlot slot) {
-        ShardHolder strayHolder = slot.strayHolder;
-        if (strayHolder != null) {
-            slot.strayHolder = null;
-            slot.recordClaim(strayHolder.getLeaseId(), strayHolder.getEpoch());
-            release(slot);
+        Claim strayClaim = slot.strayClaim;
+        if (strayClaim != null) {
+            slot.strayClaim = null;
+            slot.claim = strayClaim;
+            enter(slot, State.RELEASING);
+            reconcile(slot);
             return;
         }
         Shard assignedRecord = slot.assignedRecord;
         if (assignedRecord == null) {
             if (slot.call == null) {
                 slots.remove(slot.id, slot);
+                retries.remove(slot);
                 slot.supervision.close();
             }
             return;
         }
-        if (currentLeaseId == 0
+        if (slot.state == State.FAILED
+                || currentLeaseId == 0
                 || leaseGuard == null
                 || !claimingEnabled
                 || slot.isOutdated(assignedRecord)
-                || slot.isBackingOff(context.nanoTime())) {
+                || slot.claimDeferredUntilNanos - context.nanoTime() > 0) {
             return;
         }
         if (context.failovers() > 0 && assignedRecord.getHolder().getLeaseId() == currentLeaseId) {
@@ -384,15 +425,12 @@ public final class ShardSlots {
             work.prepare(slot, assignedRecord);
             return;
         }
-        // Each phase change increments the slot's generation, so the callback can detect that it is stale.
-        enter(slot, Phase.CLAIMING);
-        int generation = slot.generation;
+        enter(slot, State.PREPARING);
         slot.failoversAtClaim = context.failovers();
-        claims.claim(slot.id, assignedRecord.getOwnerEpoch(), (outcome, rejection) -> {
-            if (slot.generation == generation) {
-                onClaimOutcome(slot, assignedRecord, outcome, rejection);
-            }
-        });
+        claims.claim(
+                slot.id,
+                assignedRecord.getOwnerEpoch(),
+                request(slot, (outcome, rejection) -> onClaimOutcome(slot, assignedRecord, outcome, rejection)));
     }
 
     private static boolean isServedByAnother(Shard record) {
@@ -408,24 +446,20 @@ public final class ShardSlots {
             @Nullable ShardClaimOutcome outcome,
             @Nullable RegistryException rejection) {
         if (outcome == null) {
-            enter(slot, Phase.FREE);
             onCallRejected(slot, rejection);
         } else if (outcome.getKind() == ShardClaimOutcome.Kind.HELD) {
-            slot.recordClaim(currentLeaseId, outcome.getEpoch());
-            enter(slot, Phase.CLAIMED);
-        } else {
-            enter(slot, Phase.FREE);
-            if (outcome.getKind() == ShardClaimOutcome.Kind.WAITING) {
-                // Wait only if the record is unchanged: a newer one may already show that the previous holder has
-                // released the shard.
-                if (claimedRecord.equals(slot.assignedRecord)) {
-                    awaitRelease(slot);
-                }
-            } else {
-                // The claimed record is outdated: skip it until the watch delivers a newer one, unless a failover has
-                // occurred since.
-                slot.rejectedRecord = slot.failoversAtClaim == context.failovers() ? claimedRecord : null;
-            }
+            slot.claim = new Claim(currentLeaseId, outcome.getEpoch());
+            slot.forgetReport();
+            // If the preparation has failed meanwhile, the claim must not stay.
+            enter(slot, slot.state == State.FAILED ? State.RELEASING : State.PREPARING);
+        } else if (outcome.getKind() != ShardClaimOutcome.Kind.WAITING) {
+            // The claimed record is outdated: skip it until the watch delivers a newer one, unless a failover has
+            // occurred since.
+            slot.rejectedRecord = slot.failoversAtClaim == context.failovers() ? claimedRecord : null;
+        } else if (claimedRecord.equals(slot.assignedRecord)) {
+            // Wait only if the record is unchanged: a newer one may already show that the previous holder has released
+            // the shard.
+            awaitRelease(slot);
         }
         reconcile(slot);
     }
@@ -435,53 +469,53 @@ public final class ShardSlots {
         if (rejection != null) {
             slot.supervision.failed(rejection);
         }
-        eventLoop.schedule(() -> reconcile(slot), slot.recordFailure(context));
+        slot.hasFailed = true;
+        enter(slot, State.FAILED);
         onRejected.accept(currentLeaseId, rejection);
     }
 
-    private void start(ShardSlot slot) {
+    private void start(ShardSlot slot, Claim claim) {
         LeaseGuard guard = leaseGuard;
         Shard record = slot.assignedRecord;
-        if (guard == null || !guard.isValid() || slot.lease != currentLeaseId || record == null || !claimingEnabled) {
-            enter(slot, Phase.STOPPED);
+        if (guard == null
+                || !guard.isValid()
+                || claim.lease() != currentLeaseId
+                || record == null
+                || !claimingEnabled) {
+            enter(slot, State.RELEASING);
             reconcile(slot);
-            return;
-        }
-        if (slot.call != null) {
-            return;
-        }
-        if (slot.preparation == null) {
+        } else if (slot.call == null && slot.preparation == null) {
             work.prepare(slot, record);
-            return;
+        } else if (slot.call == null) {
+            work.start(slot, record, claim.epoch(), guard);
         }
-        work.start(slot, record, guard);
     }
 
-    private void release(ShardSlot slot) {
-        if (currentLeaseId == 0 || slot.lease != currentLeaseId) {
+    private void release(ShardSlot slot, Claim claim) {
+        if (claim.lease() != currentLeaseId) {
             // The claim ended together with its lease.
-            slot.failure = null;
-            enter(slot, Phase.FREE);
-            reconcile(slot);
+            onReleased(slot);
             return;
         }
-        enter(slot, Phase.RELEASING);
-        int generation = slot.generation;
-        claims.release(slot.id, slot.epoch, slot.failure, (outcome, rejection) -> {
-            if (slot.generation != generation) {
-                return;
-            }
+        releasingCount++;
+        claims.release(slot.id, claim.epoch(), slot.failure, request(slot, (outcome, rejection) -> {
+            releasingCount--;
             if (outcome == null) {
-                enter(slot, Phase.STOPPED);
                 onCallRejected(slot, rejection);
             } else {
                 // Remember the released epoch so that it is not claimed again, unless a failover may have lost the
                 // claim.
-                slot.failure = null;
-                slot.releasedEpoch = slot.failoversAtClaim == context.failovers() ? slot.epoch : ShardSlot.NO_EPOCH;
-                enter(slot, Phase.FREE);
-                reconcile(slot);
+                slot.releasedEpoch = slot.failoversAtClaim == context.failovers() ? claim.epoch() : ShardSlot.NO_EPOCH;
+                onReleased(slot);
             }
-        });
+        }));
+    }
+
+    private void onReleased(ShardSlot slot) {
+        boolean waitsForRetry = slot.hasFailed || slot.failure != null;
+        slot.claim = null;
+        slot.failure = null;
+        enter(slot, waitsForRetry ? State.FAILED : State.IDLE);
+        reconcile(slot);
     }
 }

@@ -2,7 +2,6 @@ package io.meshkit.client.internal.shards;
 
 import io.meshkit.api.DownReasons;
 import io.meshkit.api.internal.Quantities;
-import io.meshkit.client.internal.shards.ShardSlot.Phase;
 import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.v1.DownReason;
 import io.meshkit.v1.Shard;
@@ -38,41 +37,43 @@ public final class SlotReports {
 
     /** Returns true if the call has taken too long. */
     boolean isOverdue(HandlerCall call, long nowNanos) {
-        return nowNanos - call.startNanos() >= timeoutNanos(call);
+        return nowNanos - call.startNanos >= timeoutNanos(call);
     }
 
     private long timeoutNanos(HandlerCall call) {
-        return call.method() == HandlerCall.Method.PREPARE ? prepareTimeout.toNanos() : startTimeoutNanos;
+        return call.method == HandlerCall.Method.PREPARE ? prepareTimeout.toNanos() : startTimeoutNanos;
     }
 
     /** Reports the call that the slot is waiting for, if it is slow or overdue. Must be called periodically. */
     void check(ShardSlot slot, long nowNanos) {
         HandlerCall call = slot.call;
         Shard record = slot.assignedRecord;
-        if (call == null || nowNanos - call.startNanos() < SLOW_STEP_NANOS) {
+        if (call == null || nowNanos - call.startNanos < SLOW_STEP_NANOS) {
             return;
         }
-        boolean isReleasing = call.method() == HandlerCall.Method.RELEASED;
+        boolean isReleasing = call.method == HandlerCall.Method.RELEASED;
         if (isReleasing && record == null) {
-            reportOnce(slot, report(slot.id, slot.epoch, ShardWorkState.SHARD_WORK_STATE_RELEASING));
+            // A retry leaves the last failure in place.
+            if (!slot.hasFailed) {
+                reportOnce(call, report(slot.id, slot.reportedEpoch(), ShardWorkState.SHARD_WORK_STATE_RELEASING));
+            }
         } else if (record != null && isOverdue(call, nowNanos)) {
             // An unfinished release is a failure only if the shard has been assigned to this worker again.
-            long epoch = slot.phase.holdsClaim() ? slot.epoch : record.getOwnerEpoch();
-            reportOnce(slot, timedOut(slot.id, epoch, call));
-        } else if (record != null && slot.phase == Phase.FREE && slot.isPreparing()) {
-            reportOnce(slot, report(slot.id, record.getOwnerEpoch(), ShardWorkState.SHARD_WORK_STATE_PREPARING));
+            reportOnce(call, timedOut(slot.id, slot.reportedEpoch(), call));
+        } else if (record != null && slot.claim == null && slot.request == null && slot.isPreparing()) {
+            reportOnce(call, report(slot.id, record.getOwnerEpoch(), ShardWorkState.SHARD_WORK_STATE_PREPARING));
         }
     }
 
-    private void reportOnce(ShardSlot slot, ShardReport report) {
-        if (!report.equals(slot.lastReport)) {
-            slot.lastReport = report;
+    private void reportOnce(HandlerCall call, ShardReport report) {
+        if (!report.equals(call.lastReport)) {
+            call.lastReport = report;
             claims.report(report);
         }
     }
 
     ShardReport timedOut(String shardId, long epoch, HandlerCall call) {
-        String reason = call.method().description() + " has not finished after "
+        String reason = call.method.description() + " has not finished after "
                 + Quantities.formatMs(TimeUnit.NANOSECONDS.toMillis(timeoutNanos(call)));
         return failed(shardId, epoch, reason).toBuilder().setTimedOut(true).build();
     }
@@ -81,9 +82,7 @@ public final class SlotReports {
         return failed(
                 shardId,
                 epoch,
-                TaskErrors.thrownBy(call.method().description(), thrown)
-                        .detail()
-                        .getMessage());
+                TaskErrors.thrownBy(call.method.description(), thrown).detail().getMessage());
     }
 
     private static ShardReport failed(String shardId, long epoch, String reason) {

@@ -2,24 +2,19 @@ package io.meshkit.client.internal.shards;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.HandlerCall.Method;
-import io.meshkit.client.internal.shards.ShardSlot.Phase;
+import io.meshkit.client.internal.shards.ShardSlot.State;
 import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.v1.Shard;
-import java.util.Collection;
-import java.util.Comparator;
+import io.meshkit.v1.ShardReport;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Takes the steps of {@link ShardSlots} that run the application's handler: it prepares, starts and stops the work on a
- * shard, retries failed starts, and gives up a shard whose handler is stuck. Used only on the worker's event loop.
+ * shard, and gives up a shard whose handler is stuck. Used only on the worker's event loop.
  */
 final class SlotWork {
-    /** While starts fail, one shard is retried at least this often, whatever the backoff of each. */
-    private static final long START_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final OwnerContext context;
     private final WorkerEventLoop eventLoop;
@@ -27,20 +22,14 @@ final class SlotWork {
     private final ShardClaims claims;
     private final SlotReports reports;
     private final ConcurrentMap<String, HeldShard> heldShards;
-    private final Collection<ShardSlot> slots;
-    private final BiConsumer<ShardSlot, Phase> enter;
+    private final Retries retries;
+    private final BiConsumer<ShardSlot, State> enter;
     private final Consumer<ShardSlot> reconcile;
-
-    /** When a start last failed or was retried. */
-    private long lastFailedStartNanos;
-
-    private boolean hasFailedSinceLastStart;
 
     /**
      * Creates the steps for one worker.
      *
-     * @param slots a live view of all the worker's slots
-     * @param enter moves a slot to another phase
+     * @param enter moves a slot to another state
      * @param reconcile takes a slot's next step
      */
     SlotWork(
@@ -50,8 +39,8 @@ final class SlotWork {
             ShardClaims claims,
             SlotReports reports,
             ConcurrentMap<String, HeldShard> heldShards,
-            Collection<ShardSlot> slots,
-            BiConsumer<ShardSlot, Phase> enter,
+            Retries retries,
+            BiConsumer<ShardSlot, State> enter,
             Consumer<ShardSlot> reconcile) {
         this.context = context;
         this.eventLoop = eventLoop;
@@ -59,7 +48,7 @@ final class SlotWork {
         this.claims = claims;
         this.reports = reports;
         this.heldShards = heldShards;
-        this.slots = slots;
+        this.retries = retries;
         this.enter = enter;
         this.reconcile = reconcile;
     }
@@ -68,20 +57,21 @@ final class SlotWork {
     void prepare(ShardSlot slot, Shard record) {
         Preparation preparation = new Preparation(record);
         slot.preparation = preparation;
+        enter.accept(slot, State.PREPARING);
         HandlerCall call = begin(slot, Method.PREPARE);
         handler.prepare(preparation, thrown -> {
-            slot.call = null;
+            slot.setCall(null);
             if (thrown != null) {
                 slot.preparation = null;
             }
-            Shard current = slot.assignedRecord;
-            if (thrown != null && !preparation.isCancelled() && current != null) {
-                onStartFailed(slot, handlerThrew("prepare", preparation, thrown));
-                if (slot.phase == Phase.CLAIMED) {
-                    slot.failure = SlotReports.threw(slot.id, slot.epoch, call, thrown);
-                    enter.accept(slot, Phase.STOPPED);
+            if (thrown != null && !preparation.isCancelled() && slot.assignedRecord != null) {
+                ShardReport failure = onThrown(slot, call, preparation, thrown);
+                if (slot.claim != null && slot.state == State.PREPARING) {
+                    slot.failure = failure;
+                    enter.accept(slot, State.RELEASING);
                 } else {
-                    claims.report(SlotReports.threw(slot.id, current.getOwnerEpoch(), call, thrown));
+                    claims.report(failure);
+                    enter.accept(slot, State.FAILED);
                 }
             }
             reconcile.accept(slot);
@@ -97,11 +87,11 @@ final class SlotWork {
         preparation.cancel();
         if (slot.call == null) {
             slot.preparation = null;
-            begin(slot, Method.DISCARD);
+            HandlerCall call = begin(slot, Method.DISCARD);
             handler.discard(preparation, thrown -> {
-                slot.call = null;
+                slot.setCall(null);
                 if (thrown != null) {
-                    slot.supervision.degraded(handlerThrew("discard", preparation, thrown));
+                    slot.supervision.degraded(error(call, preparation, thrown));
                 }
                 reconcile.accept(slot);
             });
@@ -109,30 +99,28 @@ final class SlotWork {
     }
 
     /** Has the handler start working on a shard that is claimed and prepared. */
-    void start(ShardSlot slot, Shard record, LeaseGuard guard) {
-        HeldShard shard = new HeldShard(record, slot.epoch, guard);
+    void start(ShardSlot slot, Shard record, long epoch, LeaseGuard guard) {
+        HeldShard shard = new HeldShard(record, epoch, guard);
         slot.shard = shard;
         slot.preparation = null;
         slot.reclaimInFlight = false;
         heldShards.put(slot.id, shard);
         context.observer().shardHeld(shard.namespace());
-        enter.accept(slot, Phase.STARTING);
         HandlerCall call = begin(slot, Method.ACQUIRED);
         handler.acquired(shard, thrown -> {
-            slot.call = null;
-            boolean isAbandoned = slot.phase != Phase.STARTING;
+            slot.setCall(null);
             if (thrown == null) {
-                reports.started(slot.id, shard.epoch(), context.nanoTime() - call.startNanos());
-                onStarted(slot);
-                if (isAbandoned) {
-                    callLost(slot, shard);
+                reports.started(slot.id, epoch, context.nanoTime() - call.startNanos);
+                onSucceeded(slot);
+                if (call.isAbandoned) {
+                    callLost(slot, shard, true);
                 } else {
-                    enter.accept(slot, Phase.SERVING);
+                    enter.accept(slot, State.SERVING);
                 }
             } else {
-                onStartFailed(slot, handlerThrew("acquired", shard, thrown));
-                if (!isAbandoned) {
-                    slot.failure = SlotReports.threw(slot.id, slot.epoch, call, thrown);
+                ShardReport failure = onThrown(slot, call, shard, thrown);
+                if (!call.isAbandoned) {
+                    slot.failure = failure;
                     onHandlerStopped(slot, shard, false);
                 }
             }
@@ -140,43 +128,19 @@ final class SlotWork {
         });
     }
 
-    private void onStarted(ShardSlot slot) {
-        boolean hasRecovered = slot.hasFailedStart && hasFailedSinceLastStart;
-        slot.failures = 0;
-        slot.hasFailedStart = false;
+    private void onSucceeded(ShardSlot slot) {
+        if (slot.hasFailed) {
+            retries.retryAll();
+        }
+        slot.hasFailed = false;
         slot.supervision.succeeded();
-        if (hasRecovered) {
-            // The cause is probably gone for the other shards too.
-            hasFailedSinceLastStart = false;
-            eventLoop.execute(() -> failedSlots().toList().forEach(this::retryNow));
-        }
     }
 
-    private void onStartFailed(ShardSlot slot, RegistryException error) {
-        slot.hasFailedStart = true;
-        hasFailedSinceLastStart = true;
-        lastFailedStartNanos = context.nanoTime();
-        eventLoop.schedule(() -> reconcile.accept(slot), slot.recordFailure(context));
-        slot.supervision.failed(error);
-    }
-
-    /** Retries the shard whose start failed longest ago. Must be called periodically. */
-    void retryFailedStartIfDue(long now) {
-        if (hasFailedSinceLastStart && now - lastFailedStartNanos >= START_RETRY_NANOS) {
-            lastFailedStartNanos = now;
-            failedSlots()
-                    .min(Comparator.comparingLong(slot -> slot.phaseStartNanos - now))
-                    .ifPresent(this::retryNow);
-        }
-    }
-
-    private Stream<ShardSlot> failedSlots() {
-        return slots.stream().filter(slot -> slot.hasFailedStart && slot.phase == Phase.FREE && slot.call == null);
-    }
-
-    private void retryNow(ShardSlot slot) {
-        slot.backoffUntilNanos = context.nanoTime();
-        reconcile.accept(slot);
+    /** Logs the failure, and returns its report. */
+    private ShardReport onThrown(ShardSlot slot, HandlerCall call, Object shard, Throwable thrown) {
+        slot.hasFailed = true;
+        slot.supervision.failed(error(call, shard, thrown));
+        return SlotReports.threw(slot.id, slot.reportedEpoch(), call, thrown);
     }
 
     /**
@@ -186,18 +150,19 @@ final class SlotWork {
     void abandonIfStuck(ShardSlot slot) {
         HandlerCall call = slot.call;
         HeldShard shard = slot.shard;
-        if (call == null || shard == null || (slot.phase != Phase.STARTING && slot.phase != Phase.LOSING)) {
+        if (call == null || shard == null || call.isAbandoned || call.method == Method.RELEASED) {
             return;
         }
         long now = context.nanoTime();
         boolean isWanted = !shard.isOwned() || (slot.assignedRecord == null && !slot.isAwaitingNewOwner(now));
         // The registry has moved the shard because of the earlier failure, so another attempt is not worth waiting for.
-        boolean isRetry = slot.hasFailedStart && shard.isOwned();
+        boolean isRetry = slot.hasFailed && shard.isOwned();
         boolean isOverdue = reports.isOverdue(call, now);
         if (isWanted && (isOverdue || isRetry)) {
             shard.end();
-            slot.failure = isOverdue ? reports.timedOut(slot.id, slot.epoch, call) : null;
-            enter.accept(slot, Phase.ABANDONING);
+            call.isAbandoned = true;
+            slot.failure = isOverdue ? reports.timedOut(slot.id, slot.reportedEpoch(), call) : null;
+            enter.accept(slot, State.RELEASING);
             eventLoop.schedule(
                     () -> {
                         onHandlerStopped(slot, shard, true);
@@ -207,82 +172,70 @@ final class SlotWork {
         }
     }
 
-    /** Has the handler finish its work on the shard, and calls it again if it fails. */
-    void stop(ShardSlot slot) {
-        HeldShard shard = slot.shard();
-        enter.accept(slot, Phase.STOPPING);
-        if (slot.call == null) {
-            begin(slot, Method.RELEASED);
-        }
+    /** Has the handler finish its work on the shard. If that fails, the work is assumed to continue. */
+    void stop(ShardSlot slot, HeldShard shard) {
+        enter.accept(slot, State.RELEASING);
+        HandlerCall call = begin(slot, Method.RELEASED);
         handler.released(
                 shard,
                 () -> {
-                    enter.accept(slot, Phase.DRAINING);
+                    call.hasReturnedStage = true;
                     reconcile.accept(slot);
                 },
                 thrown -> {
-                    if (slot.shard != shard || slot.phase == Phase.LOSING || slot.phase == Phase.ABANDONING) {
+                    if (slot.call != call) {
                         return;
                     }
+                    slot.setCall(null);
                     if (thrown == null) {
-                        slot.call = null;
-                        slot.supervision.succeeded();
+                        onSucceeded(slot);
                         onHandlerStopped(slot, shard, false);
                     } else {
-                        slot.supervision.failed(handlerThrew("released", shard, thrown));
-                        enter.accept(slot, Phase.DRAINING);
-                        int generation = slot.generation;
-                        eventLoop.schedule(
-                                () -> {
-                                    if (slot.generation == generation) {
-                                        stop(slot);
-                                    }
-                                },
-                                slot.recordFailure(context));
+                        claims.report(onThrown(slot, call, shard, thrown));
+                        enter.accept(slot, State.FAILED);
                     }
                     reconcile.accept(slot);
                 });
     }
 
     /** Tells the handler that the shard is no longer owned. */
-    void lose(ShardSlot slot) {
-        HeldShard shard = slot.shard();
+    void lose(ShardSlot slot, HeldShard shard) {
         shard.end();
-        enter.accept(slot, Phase.LOSING);
-        callLost(slot, shard);
+        enter.accept(slot, State.RELEASING);
+        callLost(slot, shard, false);
     }
 
-    private void callLost(ShardSlot slot, HeldShard shard) {
-        begin(slot, Method.LOST);
+    private void callLost(ShardSlot slot, HeldShard shard, boolean isAbandoned) {
+        HandlerCall call = begin(slot, Method.LOST);
+        call.isAbandoned = isAbandoned;
         handler.lost(shard, thrown -> {
-            slot.call = null;
+            slot.setCall(null);
             if (thrown != null) {
-                slot.supervision.degraded(handlerThrew("lost", shard, thrown));
+                slot.supervision.degraded(error(call, shard, thrown));
             }
-            if (slot.phase == Phase.LOSING) {
+            if (!call.isAbandoned) {
                 onHandlerStopped(slot, shard, true);
             }
             reconcile.accept(slot);
         });
     }
 
-    /** Records that the handler has stopped working on the shard. */
+    /** Records that the handler has stopped working on the shard, whose claim is released next. */
     private void onHandlerStopped(ShardSlot slot, HeldShard shard, boolean lost) {
         shard.end();
         heldShards.remove(slot.id, shard);
         slot.shard = null;
         context.observer().shardEnded(shard.namespace(), lost);
-        enter.accept(slot, Phase.STOPPED);
+        enter.accept(slot, State.RELEASING);
     }
 
     private HandlerCall begin(ShardSlot slot, Method method) {
         HandlerCall call = new HandlerCall(method, context.nanoTime());
-        slot.call = call;
-        slot.lastReport = null;
+        slot.setCall(call);
         return call;
     }
 
-    private static RegistryException handlerThrew(String method, Object shard, Throwable thrown) {
-        return TaskErrors.thrownBy("the application's ShardHandler." + method + "() for " + shard, thrown);
+    private static RegistryException error(HandlerCall call, Object shard, Throwable thrown) {
+        return TaskErrors.thrownBy("the application's " + call.method.description() + " for " + shard, thrown);
     }
 }
