@@ -251,7 +251,7 @@ class RebalancingTest {
         fleet.shards(16).start("a").settleFor(WHILE);
         fleet.start("b1").settleFor(3_000).leave("b1");
         registry.mutate(Make.leave("b1", 0));
-        fleet.settle().start("b2").settleFor(3_000);
+        fleet.settle().start("b2").settleFor(15_000);
         assertThat(fleet.owned()).containsEntry("b2", 8);
     }
 
@@ -421,8 +421,8 @@ class RebalancingTest {
                 .setMode(RebalanceMode.REBALANCE_MODE_APPROVAL)
                 .setPlanPercentMax(100));
         fleet.shards(40).start("a", "b").settleFor(5_000);
-        fleet.start("c").settleFor(WHILE);
-        // Everything of a goes to c.
+        fleet.start("c").settleFor(2 * WHILE);
+        // Everything of a goes to c, because a has run for too long to make other workers suspect.
         fleet.die("a");
         approve(onlyPlan().getId());
         fleet.settle();

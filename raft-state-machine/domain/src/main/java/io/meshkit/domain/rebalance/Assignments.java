@@ -3,6 +3,7 @@ package io.meshkit.domain.rebalance;
 import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.shards.Eligibility;
 import io.meshkit.domain.shards.OwnerEligibility;
 import io.meshkit.domain.shards.ShardFailures;
 import io.meshkit.domain.shards.ShardHolders;
@@ -11,60 +12,64 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.MoveShardsRequest;
 import io.meshkit.v1.MoveShardsRequest.Assignment;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.WorkerFailure;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which shards get another owner at once, without a plan: those that have no eligible owner, those that their
  * owner fails to start, and those in a cluster that another one outranks. It also clears holders whose lease has ended,
- * and leaders that are departing. Not thread-safe.
+ * and leaders that are departing. Each command has the reason of its assignments, for the audit history. Not thread-safe.
  */
 final class Assignments {
     /** How long to wait for more workers after one registers, before assigning new shards or planning moves. */
     static final long WORKER_WAIT_MS = 2_000;
-    /** A worker retries a shard for this long. Meanwhile the others report their failures, if they have any. */
-    private static final long RETRY_IN_PLACE_MS = 5_000;
-    /** The least time between the moves of a shard that is unlikely to start on the next worker either. */
-    private static final long SLOW_MOVE_MS = 60_000;
-
-    private static final int SLOW_MOVE_DOUBLINGS_MAX = 2;
-    /** After a common outage, the first worker to recover must not take the shards that the others will retry soon. */
-    private static final long RECOVERY_WAIT_MS = 15_000;
 
     private final StoreView view;
     private final NamespaceSnapshot snapshot;
     private final Balancer balancer;
+    private final Trials trials;
     private final SuspectShards suspects;
     private final List<List<String>> healthyGroups;
-    private final List<String> nodesIfMostAreUnproven;
     private final List<String> failingNodes;
-    /** The failing nodes that may still get a shard with which to prove themselves. */
-    private final TreeSet<String> dueForTrial;
+    private final boolean lacksProvenWorkers;
 
-    /** The failing nodes that may still get a shard that is failing elsewhere. */
-    private final TreeSet<String> inconclusive;
+    /** The failing nodes that may still get a shard that is failing elsewhere, by the time of their last failure. */
+    private final List<String> inconclusive;
 
-    private final List<MoveShardsRequest.Builder> requests = new ArrayList<>();
+    private final TreeMap<String, List<Assignment>> assignmentsByReason = new TreeMap<>();
+
+    /** Each leaving worker allows one trial at a time, because a crash loop brings new workers faster than leases expire. */
+    private long trialsLeft;
 
     private Assignments(StoreView view, NamespaceSnapshot snapshot, Balancer balancer) {
         this.view = view;
         this.snapshot = snapshot;
         this.balancer = balancer;
+        this.trials = snapshot.trials();
         this.suspects = new SuspectShards(snapshot);
         this.healthyGroups = snapshot.ranking().healthyGroups();
-        this.nodesIfMostAreUnproven = snapshot.ranking().nodesIfMostAreUnproven();
         this.failingNodes = snapshot.ranking().failingNodes();
-        this.dueForTrial = new TreeSet<>(snapshot.ranking().dueForTrial());
-        dueForTrial.retainAll(new TreeSet<>(failingNodes));
-        this.inconclusive = new TreeSet<>(snapshot.ranking().inconclusiveNodes());
+        this.lacksProvenWorkers = snapshot.ranking().lacksProvenWorkers();
+        this.inconclusive = new ArrayList<>(failingNodes.stream()
+                .filter(trials::isInconclusive)
+                .sorted(Comparator.comparingLong(trials::lastFailureMs))
+                .toList());
+        this.trialsLeft = snapshot.shards().stream()
+                        .filter(snapshot::needsOwner)
+                        .map(ShardLoad::owner)
+                        .distinct()
+                        .count()
+                - trials.countUnderWay();
     }
 
     /** Returns the commands to propose, and applies their assignments to the balancer. */
@@ -86,10 +91,19 @@ final class Assignments {
                 add(shard, nextOwner(shard), 0);
             }
         }
-        TreeMap<String, String> trials = suspects.assign(unownedSuspects, balancer);
+        TreeMap<String, String> owners = suspects.assign(unownedSuspects, balancer);
         unownedSuspects.forEach(
-                shard -> add(shard, trials.getOrDefault(shard.id(), ""), suspects.newQuarantineMs(shard)));
-        return requests.stream().<Message>map(MoveShardsRequest.Builder::build).toList();
+                shard -> add(shard, owners.getOrDefault(shard.id(), ""), suspects.newQuarantineMs(shard)));
+
+        List<Message> requests = new ArrayList<>();
+        assignmentsByReason.forEach((reason, assignments) -> assignments.stream()
+                .gather(Gatherers.windowFixed(DomainLimits.SHARDS_PER_COMMAND_MAX))
+                .forEach(batch -> requests.add(MoveShardsRequest.newBuilder()
+                        .setOptions(MutationOptions.newBuilder().setReason(reason))
+                        .setNamespace(snapshot.namespace())
+                        .addAllAssignments(batch)
+                        .build())));
+        return requests;
     }
 
     /** A shard that has never had an owner can wait for more workers. */
@@ -107,9 +121,6 @@ final class Assignments {
         if (!changesOwner && quarantineMs == 0 && !snapshot.hasExpiredHolder(shard) && !snapshot.needsLeader(shard)) {
             return;
         }
-        if (requests.isEmpty() || requests.getLast().getAssignmentsCount() == DomainLimits.SHARDS_PER_COMMAND_MAX) {
-            requests.add(MoveShardsRequest.newBuilder().setNamespace(snapshot.namespace()));
-        }
         Assignment.Builder assignment = Assignment.newBuilder()
                 .setShardId(shard.id())
                 .setOwnerEpoch(shard.epoch())
@@ -118,7 +129,40 @@ final class Assignments {
         if (quarantineMs > 0) {
             assignment.setQuarantine(Times.duration(quarantineMs));
         }
-        requests.getLast().addAssignments(assignment);
+        assignmentsByReason
+                .computeIfAbsent(reason(shard, changesOwner, quarantineMs > 0), _ -> new ArrayList<>())
+                .add(assignment.build());
+    }
+
+    private String reason(ShardLoad shard, boolean changesOwner, boolean isQuarantined) {
+        String failedNode = shard.failure().getNodeId();
+        if (isQuarantined) {
+            return "quarantined as the cause of the crash of worker " + failedNode;
+        }
+        if (suspects.isSuspect(shard) && shard.holder().isEmpty()) {
+            return "tried in a small group, because it may have caused the crash of worker " + failedNode;
+        }
+        if (snapshot.hasCrashedHolder(shard)) {
+            return "the lease of worker " + failedNode + " has expired";
+        }
+        if (!changesOwner) {
+            return snapshot.hasExpiredHolder(shard)
+                    ? "its holder has stopped"
+                    : "its leader " + shard.leader() + " is leaving";
+        }
+        if (shard.owner().isEmpty()) {
+            return "it had no owner";
+        }
+        String eviction = snapshot.owners().eligibility(shard.owner()).evictionReason();
+        if (eviction != null) {
+            return "its owner " + shard.owner() + " " + Eligibility.explain(eviction);
+        }
+        if (isAwaited(shard.owner())) {
+            return "worker " + shard.owner() + " stopped before it took the shard over";
+        }
+        return shard.hasFailedOnOwner()
+                ? "worker " + shard.owner() + " failed to start it"
+                : "another cluster ranks above that of its owner " + shard.owner();
     }
 
     /**
@@ -128,16 +172,9 @@ final class Assignments {
     private String nextOwner(ShardLoad shard) {
         Peer peer = shard.owner().isEmpty() ? null : PEER.get(view, PEER.ref(shard.owner()));
         if (!snapshot.policy().isManual() || (peer != null && peer.getHandsOver())) {
-            Node node = backToHolder(shard).or(() -> includingUnproven(shard)).orElseGet(() -> balancer.assign(shard));
-            for (int i = 0; node == null && i < healthyGroups.size(); i++) {
-                node = balancer.assign(shard, healthyGroups.get(i));
-            }
-            if (node == null && suspects.mayGoToFailingNode(shard)) {
-                // An idle shard has nothing to lose on a failing worker.
-                node = shard.isServed() ? assignOnce(shard, dueForTrial) : balancer.assign(shard, failingNodes);
-            }
-            if (node != null) {
-                return node.id();
+            String owner = backToHolder(shard).orElseGet(() -> shard.isServed() ? handOver(shard) : place(shard));
+            if (owner != null) {
+                return owner;
             }
         }
         return peer == null || peer.getStatus() == PeerStatus.PEER_STATUS_LEFT || peer.getQuarantined()
@@ -145,88 +182,124 @@ final class Assignments {
                 : shard.owner();
     }
 
+    /** Chooses the owner of a shard that is being served, and that can therefore wait for a short trial. */
+    private @Nullable String handOver(ShardLoad shard) {
+        Node best = balancer.assign(shard);
+        if (best == null) {
+            return firstOf(healthyGroups, shard);
+        }
+        if (!trials.isOnTrial(best.id())) {
+            return best.id();
+        }
+        if (trialsLeft > 0 && trials.admit(best.id())) {
+            trialsLeft--;
+            return best.id();
+        }
+        if (trials.endsSoon(best.id())) {
+            return shard.owner();
+        }
+        // A rollout can replace workers faster than they prove themselves, and the last old one would get all shards.
+        if (!trials.isDistrusted(best.id()) || (lacksProvenWorkers && !trials.isFailing(best.id()))) {
+            return best.id();
+        }
+        balancer.distribution().remove(shard, balancer.distribution().indexOf(best.id()));
+        return firstOf(healthyGroups, shard);
+    }
+
+    /** Chooses the owner of a shard that nobody serves. It has nothing to lose even on a failing worker. */
+    private @Nullable String place(ShardLoad shard) {
+        Node best = trials.hasDistrusted() ? null : balancer.assign(shard);
+        String owner = best != null ? best.id() : firstOf(healthyGroups, shard);
+        return owner != null ? owner : firstOf(List.of(failingNodes), shard);
+    }
+
+    /** Gives the shard to a node other than its owner, from the first group that can take it. */
+    private @Nullable String firstOf(List<List<String>> groups, ShardLoad shard) {
+        for (List<String> group : groups) {
+            Node node = balancer.assign(
+                    shard,
+                    group.stream().filter(id -> !id.equals(shard.owner())).toList());
+            if (node != null) {
+                return node.id();
+            }
+        }
+        return null;
+    }
+
     /** Returns the node that should take the shard from an eligible owner, or that owner. */
     private String betterOwner(ShardLoad shard) {
-        Node node = null;
+        String owner = null;
         if (snapshot.policy().isManual()) {
             return shard.owner();
         } else if (shard.hasFailedOnOwner()) {
-            node = backToHolder(shard).orElseGet(() -> isMoveDue(shard) ? afterFailure(shard) : null);
+            owner = backToHolder(shard).orElseGet(() -> afterFailedStart(shard));
+        } else if (shard.isServed() && isAwaited(shard.owner())) {
+            owner = backToHolder(shard).orElseGet(() -> handOver(shard));
+        } else if (snapshot.hasExpiredHolder(shard) && trials.hasJustCrashedEarly(shard)) {
+            // The process that has restarted with the same id must not get the shard back.
+            owner = firstOf(
+                    healthyGroups.stream()
+                            .filter(group -> !trials.isDistrusted(group.getFirst()))
+                            .toList(),
+                    shard);
         } else if (snapshot.ranking().isOutranked(shard.owner()) && haveWorkersSettled()) {
             // A spread group would otherwise count the shard against itself.
             int ownerIndex = balancer.distribution().indexOf(shard.owner());
             if (!shard.group().isEmpty()) {
                 balancer.distribution().remove(shard, ownerIndex);
             }
-            node = balancer.assign(shard);
+            Node node = balancer.assign(shard);
             if (node == null && !shard.group().isEmpty()) {
                 balancer.distribution().add(shard, ownerIndex);
             }
+            owner = node == null || (trials.isFailing(node.id()) && !trials.admit(node.id())) ? null : node.id();
         }
-        return node == null ? shard.owner() : node.id();
+        return owner == null ? shard.owner() : owner;
+    }
+
+    private boolean isAwaited(String nodeId) {
+        return snapshot.owners().eligibility(nodeId).awaitedUntilMs() != 0;
     }
 
     /** A shard that has not left its former owner yet stays there if it may, because that costs nothing. */
-    private Optional<Node> backToHolder(ShardLoad shard) {
+    private Optional<String> backToHolder(ShardLoad shard) {
         String holder = shard.holder();
         boolean mayStay = shard.isServed()
                 && !holder.equals(shard.owner())
                 && balancer.distribution().indexOf(holder) >= 0
                 && snapshot.owners().eligibility(holder).refusal() == null;
-        return Optional.ofNullable(mayStay ? balancer.assign(shard, List.of(holder)) : null);
+        return Optional.ofNullable(mayStay ? firstOf(List.of(List.of(holder)), shard) : null);
     }
 
-    /**
-     * A rollout can replace workers faster than they prove themselves, and the last old worker would end up with all
-     * shards. The shards of a worker that has crashed early still go to the proven ones.
-     */
-    private Optional<Node> includingUnproven(ShardLoad shard) {
-        boolean mayRisk = shard.isServed() || !ShardFailures.isEarlyCrash(shard.failure());
-        return Optional.ofNullable(mayRisk ? balancer.assign(shard, nodesIfMostAreUnproven) : null);
-    }
-
-    private boolean isMoveDue(ShardLoad shard) {
+    /** The owner retries the shard during its back-off. Meanwhile the others report their failures, if they have any. */
+    private @Nullable String afterFailedStart(ShardLoad shard) {
         WorkerFailure ofOwner = snapshot.owners().eligibility(shard.owner()).failure();
         boolean ownerFailsOthers = ofOwner != null && !ofOwner.getShardId().equals(shard.id());
-        if (ShardFailures.failsEverywhere(shard.failure()) && !ownerFailsOthers) {
-            return isSlowMoveDue(shard);
+        int failures = shard.failure().getCount();
+        if (!snapshot.waiting().isOver(shard.failedAtMs(), Backoff.ofShard(ownerFailsOthers ? 1 : failures))) {
+            return null;
         }
-        // A worker that was already failing has had its retries.
-        long sinceMs = ofOwner == null || shard.failure().getCount() > 1
-                ? shard.failedAtMs()
-                : Math.min(shard.failedAtMs(), Times.unixMs(ofOwner.getFirstAt()));
-        return snapshot.waiting().isOver(sinceMs, RETRY_IN_PLACE_MS);
-    }
-
-    private boolean isSlowMoveDue(ShardLoad shard) {
-        int doublings = Math.clamp(shard.failure().getCount() - 2, 0, SLOW_MOVE_DOUBLINGS_MAX);
-        return snapshot.waiting().isOver(shard.failedAtMs(), SLOW_MOVE_MS << doublings);
-    }
-
-    private @Nullable Node afterFailure(ShardLoad shard) {
         for (List<String> group : healthyGroups) {
-            List<String> others =
-                    group.stream().filter(id -> !id.equals(shard.owner())).toList();
-            List<String> settled = others.stream()
-                    .filter(id ->
-                            snapshot.waiting().isOver(snapshot.nodeInfo(id).recoveredAtMs(), RECOVERY_WAIT_MS))
-                    .toList();
-            Node node = balancer.assign(shard, settled);
-            if (node != null || settled.size() < others.size()) {
-                return node;
+            List<String> settled = group.stream().filter(this::hasLongRecovered).toList();
+            String owner = firstOf(List.of(settled), shard);
+            if (owner != null || settled.size() < group.size()) {
+                return owner;
             }
         }
-        return inconclusive.isEmpty() || !isSlowMoveDue(shard) ? null : assignOnce(shard, inconclusive);
+        // All others are failing too. A shard that tried them as quickly would circle during an outage.
+        if (!snapshot.waiting()
+                .isOver(shard.failedAtMs(), Backoff.ofShard(failures + ShardFailures.COINCIDENCES_MAX + 1))) {
+            return null;
+        }
+        String owner = firstOf(inconclusive.stream().map(List::of).toList(), shard);
+        inconclusive.remove(owner);
+        return owner;
     }
 
-    /** Gives the shard to one of the nodes other than its owner, and removes that node from them. */
-    private @Nullable Node assignOnce(ShardLoad shard, TreeSet<String> nodes) {
-        Node node = balancer.assign(
-                shard, nodes.stream().filter(id -> !id.equals(shard.owner())).toList());
-        if (node != null) {
-            nodes.remove(node.id());
-        }
-        return node;
+    /** After a common outage, the first worker to recover must not take the shards that the others will retry soon. */
+    private boolean hasLongRecovered(String nodeId) {
+        NodeInfo node = snapshot.nodeInfo(nodeId);
+        return snapshot.waiting().isOver(node.recoveredAtMs(), Backoff.MIN_MS + node.leaseTtlMs());
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ final class Balancer {
     private final ShardDistribution distribution;
     private final PlacementPreferences preferences;
     private final double[] scorerWeights;
-    private final boolean hasNodesOnProbation;
+    private final boolean hasNodesBackingOff;
     private final double tolerance;
     /** Counts the shards that a node owns in all namespaces. */
     private final ToIntFunction<String> allShards;
@@ -51,7 +52,7 @@ final class Balancer {
         this.allShards = allShards;
         this.distribution = distribution;
         this.preferences = preferences;
-        this.hasNodesOnProbation = distribution.nodes().stream().anyMatch(Node::isOnProbation);
+        this.hasNodesBackingOff = distribution.nodes().stream().anyMatch(Node::isBackingOff);
         this.tolerance = EffectivePolicy.of(policy).tolerance();
         this.scorerWeights = PlacementRules.SCORERS.stream()
                 .mapToDouble(scorer -> policy.getScorerWeightsOrDefault(scorer.id(), scorer.weight()))
@@ -72,7 +73,7 @@ final class Balancer {
         return place(bestTarget(shard, -1, Double.MAX_VALUE));
     }
 
-    /** Like {@link #assign(ShardLoad)}, but chooses among the given nodes, even if they are on probation. */
+    /** Like {@link #assign(ShardLoad)}, but chooses among the given nodes, even if they are backing off. */
     @Nullable
     Node assign(ShardLoad shard, Collection<String> nodeIds) {
         List<Integer> targets =
@@ -94,30 +95,11 @@ final class Balancer {
     }
 
     /**
-     * Moves one served shard to a node on probation, or returns null.
+     * Returns up to {@code movesMax} moves that fix constraint violations and even out the load.
      *
-     * @param failedShardId a shard that the node has failed to start, which may be the shard's fault
-     * @param evenIfLoaded false to make the move only if it evens out the load
+     * @param admits is asked for the target of each move. A refused move is left out, and its shard is kept for later
      */
-    @Nullable
-    RebalanceMove trialMove(String nodeId, String failedShardId, boolean evenIfLoaded) {
-        List<Integer> target = List.of(distribution.indexOf(nodeId));
-        for (int sourceIndex : List.copyOf(distribution.nodesByLoad().descendingSet())) {
-            double loadLimit = evenIfLoaded ? Double.MAX_VALUE : distribution.relativeLoad(sourceIndex);
-            for (ShardLoad shard : shardsToMove(sourceIndex)) {
-                Choice choice = shard.isServed() && !shard.id().equals(failedShardId)
-                        ? bestTarget(shard, target, sourceIndex, loadLimit)
-                        : null;
-                if (choice != null) {
-                    return applyMove(choice, sourceIndex, "the worker has to prove itself with one shard");
-                }
-            }
-        }
-        return null;
-    }
-
-    /** Returns up to {@code movesMax} moves that fix constraint violations and even out the load. */
-    List<RebalanceMove> balance(int movesMax) {
+    List<RebalanceMove> balance(int movesMax, Predicate<String> admits) {
         List<RebalanceMove> moves = new ArrayList<>();
         fixViolations(moves, movesMax);
         if (imbalanceExceeds(tolerance)) {
@@ -129,7 +111,25 @@ final class Balancer {
                     "the owner has more than its share");
         }
         addMoves(moves, movesMax, this::nextSpreadingMove, "the owner or its zone has more shards than others");
-        return moves;
+        List<RebalanceMove> admitted = new ArrayList<>();
+        for (RebalanceMove move : moves) {
+            if (admits.test(move.getToNodeId())) {
+                admitted.add(move);
+            } else {
+                undo(move);
+            }
+        }
+        return admitted;
+    }
+
+    private void undo(RebalanceMove move) {
+        int target = distribution.indexOf(move.getToNodeId());
+        ShardLoad shard = distribution.shardsOn(target).stream()
+                .filter(each -> each.id().equals(move.getShardId()))
+                .findFirst()
+                .orElseThrow();
+        distribution.remove(shard, target);
+        distribution.add(shard, distribution.indexOf(move.getFromNodeId()));
     }
 
     private void addMoves(List<RebalanceMove> moves, int movesMax, Supplier<@Nullable Choice> choices, String reason) {
@@ -273,7 +273,8 @@ final class Balancer {
         return distribution.shardsOn(sourceIndex).stream()
                 .filter(shard -> isMovable(shard) && shard.owner().equals(node.id()))
                 .sorted(Comparator.comparing((ShardLoad shard) -> isNear(node, shard))
-                        .thenComparingInt(shard -> shard.failure().getCount())
+                        // A failed trial must not overwrite the record of the last one.
+                        .thenComparingLong(ShardLoad::failedAtMs)
                         .thenComparingDouble(ShardLoad::load)
                         .thenComparing(ShardLoad::id))
                 .limit(SHARDS_COMPARED_MAX)
@@ -320,7 +321,7 @@ final class Balancer {
     }
 
     private Iterable<Integer> candidates(ShardLoad shard) {
-        Iterable<Integer> targets = !hasNodesOnProbation
+        Iterable<Integer> targets = !hasNodesBackingOff
                 ? distribution.nodesByLoad()
                 : () -> distribution.nodesByLoad().stream()
                         .filter(index -> distribution.nodes().get(index).isTarget())

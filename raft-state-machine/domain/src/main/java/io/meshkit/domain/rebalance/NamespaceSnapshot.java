@@ -61,8 +61,8 @@ final class NamespaceSnapshot {
     private final OwnerEligibility owners;
     private final EffectivePolicy policy;
     private final List<ShardLoad> shards = new ArrayList<>();
-    /** The ids of shards whose recorded holder has lost its lease. */
-    private final TreeSet<String> expiredHolderShardIds = new TreeSet<>();
+    /** The shards whose recorded holder has lost its lease, and whether it has crashed. */
+    private final TreeMap<String, Boolean> expiredHolders = new TreeMap<>();
 
     private final TreeMap<String, NodeInfo> nodeInfoById = new TreeMap<>();
     private final TreeMap<String, Node> nodes = new TreeMap<>();
@@ -134,7 +134,11 @@ final class NamespaceSnapshot {
     }
 
     boolean hasExpiredHolder(ShardLoad shardLoad) {
-        return expiredHolderShardIds.contains(shardLoad.id());
+        return expiredHolders.containsKey(shardLoad.id());
+    }
+
+    boolean hasCrashedHolder(ShardLoad shardLoad) {
+        return expiredHolders.getOrDefault(shardLoad.id(), false);
     }
 
     OwnerRanking ranking() {
@@ -150,9 +154,13 @@ final class NamespaceSnapshot {
         return Objects.requireNonNull(nodeInfoById.get(nodeId));
     }
 
-    /** When a worker last registered or ended its probation, Unix ms; 0 if there is none. */
+    Trials trials() {
+        return ranking.trials();
+    }
+
+    /** When a worker last registered, or became able to take more shards, Unix ms; 0 if there is none. */
     long newestWorkerMs() {
-        return Math.max(newestWorkerMs, ranking.lastProofMs());
+        return Math.max(newestWorkerMs, Math.max(trials().lastProofMs(), trials().lastBackoffEndMs()));
     }
 
     /** Returns a shard whose handover has made no progress for too long. */
@@ -218,9 +226,11 @@ final class NamespaceSnapshot {
             boolean isHeld = ShardHolders.isHeld(view, shard);
             ShardFailure failure = shard.getLastFailure();
             if (shard.hasHolder() && !isHeld) {
-                expiredHolderShardIds.add(shard.getShardId());
                 failure = ShardHolders.withoutEndedHolder(shard, owners.departures(), waiting.nowMs())
                         .getLastFailure();
+                expiredHolders.put(
+                        shard.getShardId(),
+                        failure.getLeaseId() == shard.getHolder().getLeaseId());
             }
             memory.hold(SHARD_BYTES + shard.getShardId().length());
             if (failure.getKind() != ShardFailure.Kind.KIND_UNSPECIFIED) {
@@ -241,7 +251,10 @@ final class NamespaceSnapshot {
 
     private void noteRelease(Shard shard) {
         Timestamp since = shard.getMeta().getUpdatedAt();
-        if (shard.getHolder().getState() == ShardWorkState.SHARD_WORK_STATE_RELEASING
+        ShardWorkState state = shard.getHolder().getState();
+        if ((state == ShardWorkState.SHARD_WORK_STATE_RELEASING
+                        || (state == ShardWorkState.SHARD_WORK_STATE_FAILED
+                                && shard.getHolder().hasServingSince()))
                 && (oldestRelease == null || Times.unixMs(since) < Times.unixMs(oldestRelease.getSince()))) {
             oldestRelease = PendingRelease.newBuilder()
                     .setShardId(shard.getShardId())
@@ -327,6 +340,7 @@ final class NamespaceSnapshot {
                         weight,
                         capacity,
                         worker == null ? 0 : Times.ms(worker.getLease().getTtl()),
+                        worker == null ? 0 : Times.unixMs(worker.getLease().getGrantedAt()),
                         worker == null ? 0 : Times.unixMs(worker.getRecoveredAt()),
                         isCandidate));
     }
@@ -348,7 +362,7 @@ final class NamespaceSnapshot {
                             health,
                             nodeInfo.isCandidate() && eligibility.refusal() == null && ranking.hasShare(id),
                             eligibility.evictionReason() == null,
-                            ranking.isOnProbation(id)));
+                            trials().isBackingOff(id)));
         });
     }
 }

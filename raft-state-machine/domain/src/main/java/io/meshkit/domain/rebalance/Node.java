@@ -10,7 +10,7 @@ import io.meshkit.domain.placement.Candidate;
  * @param health from 0 (overloaded) to 1 (healthy), based on its own reports
  * @param acceptsNewShards true if it may receive more shards
  * @param retainsShards true if it may keep the shards that it has
- * @param isOnProbation true if it has to prove itself with one shard before the balancer gives it more
+ * @param isBackingOff true if it gets no shards for now, because of a failure
  */
 record Node(
         Candidate candidate,
@@ -18,14 +18,14 @@ record Node(
         double health,
         boolean acceptsNewShards,
         boolean retainsShards,
-        boolean isOnProbation) {
+        boolean isBackingOff) {
     String id() {
         return candidate.id();
     }
 
     /** Returns true if the balancer may choose the node for any shard. */
     boolean isTarget() {
-        return acceptsNewShards && !isOnProbation;
+        return acceptsNewShards && !isBackingOff;
     }
 
     double weight() {

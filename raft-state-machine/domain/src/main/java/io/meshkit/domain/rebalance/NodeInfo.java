@@ -8,6 +8,7 @@ import java.util.Optional;
  *
  * @param capacity 0 if there is no limit
  * @param leaseTtlMs the TTL of its worker's lease; 0 if it has no worker
+ * @param registeredAtMs when its worker registered, Unix ms; 0 if it has no worker
  * @param recoveredAtMs when its worker last started a shard after a failure, Unix ms; 0 if it has not
  * @param isCandidate true if it has a worker or the policy selects it; false if it merely owns shards
  */
@@ -20,5 +21,6 @@ record NodeInfo(
         double weight,
         double capacity,
         long leaseTtlMs,
+        long registeredAtMs,
         long recoveredAtMs,
         boolean isCandidate) {}

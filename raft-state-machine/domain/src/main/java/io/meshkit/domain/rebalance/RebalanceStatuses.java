@@ -109,7 +109,11 @@ public final class RebalanceStatuses {
         List<String> movingByPlan = shardsInProgress(openPlan);
         reportOverdueHandover(status, snapshot, movingByPlan, nowMs);
         snapshot.oldestRelease().ifPresent(status::setOldestRelease);
-        UnservedShards.report(snapshot, status, !movingByPlan.isEmpty() || status.getMovingShards() > 0);
+        UnservedShards.report(
+                snapshot,
+                status,
+                !movingByPlan.isEmpty() || status.getMovingShards() > 0,
+                !snapshot.policy().isManual() && balancer.isUneven());
         return status.build();
     }
 

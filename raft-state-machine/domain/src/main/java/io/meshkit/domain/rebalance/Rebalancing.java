@@ -5,7 +5,6 @@ import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rebalance.policy.MaintenanceWindows;
 import io.meshkit.domain.shards.OwnerEligibility;
-import io.meshkit.domain.shards.ShardFailures;
 import io.meshkit.domain.shards.Waiting;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
@@ -13,15 +12,17 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AdvanceRebalancePlanRequest;
 import io.meshkit.v1.BalanceShardsRequest;
 import io.meshkit.v1.MoveShardsRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.RebalanceProposal;
 import io.meshkit.v1.RebalanceStatus;
 import io.meshkit.v1.SimulatedLoad;
-import io.meshkit.v1.WorkerFailure;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Decides which rebalancing commands the Raft leader should propose next for one namespace. In order of priority, it
@@ -30,7 +31,7 @@ import java.util.List;
  *
  * <p>A new plan waits for the policy's settle time (how long the load must stay uneven), its cooldown after the
  * previous plan, and its maintenance windows. If a worker process has just joined, it waits less, so that the worker
- * soon gets shards. A worker on probation gets a plan with one shard. The class only reads the state; the leader calls
+ * soon gets shards. A plan gives a worker {@linkplain Trials on trial} only one shard. The class only reads the state; the leader calls
  * it whenever that changes or a timer is due.
  */
 public final class Rebalancing {
@@ -39,6 +40,9 @@ public final class Rebalancing {
 
     /** A plan for a new worker may move this many shards, even if that is more than the default share. */
     private static final int NEW_WORKER_MOVES = 64;
+
+    /** So many texts of moves fit into the reason of a command. */
+    private static final int REASONS_MAX = 2;
 
     private final StoreView view;
     private final NamespaceSnapshot snapshot;
@@ -95,8 +99,9 @@ public final class Rebalancing {
     /** Reads take their time from the last log entry, so an idle registry needs one to show that a wait is over. */
     private boolean isLogTimeTooOld() {
         long logTimeMs = StateRows.read(view).getTimeMs();
-        if (snapshot.overdueHandover(waiting.nowMs()).isPresent()
-                && snapshot.overdueHandover(logTimeMs).isEmpty()) {
+        if (snapshot.trials().lastBackoffEndMs() > logTimeMs
+                || (snapshot.overdueHandover(waiting.nowMs()).isPresent()
+                        && snapshot.overdueHandover(logTimeMs).isEmpty())) {
             return true;
         }
         OwnerEligibility atLogTime = new OwnerEligibility(
@@ -111,7 +116,7 @@ public final class Rebalancing {
         if (isObsolete(plan)) {
             BalanceShardsRequest.Builder request = balanceRequest().setObsoletePlanId(plan.getId());
             if (!snapshot.policy().isManual()) {
-                request.setFound(computeProposal(true));
+                request.setFound(computeProposal());
             }
             return new NextAction(List.of(request.build()), status, 0, waiting.nowMs());
         }
@@ -121,11 +126,28 @@ public final class Rebalancing {
                 steps.plan().equals(plan)
                         ? List.of()
                         : List.of(AdvanceRebalancePlanRequest.newBuilder()
+                                .setOptions(MutationOptions.newBuilder().setReason(reason(plan, steps.plan())))
                                 .setId(plan.getId())
                                 .build()),
                 status,
                 0,
                 Math.min(waiting.nextEndMs(), steps.recheckAtMs()));
+    }
+
+    /** Returns why a step of the plan moves shards, for the audit history. The plan has the reason of each move. */
+    private static String reason(RebalancePlan before, RebalancePlan after) {
+        String reasons = IntStream.range(0, after.getMovesCount())
+                .filter(i ->
+                        after.getMoves(i).getOwnerEpoch() != before.getMoves(i).getOwnerEpoch()
+                                || !after.getMoves(i)
+                                        .getDetail()
+                                        .equals(before.getMoves(i).getDetail()))
+                .mapToObj(after::getMoves)
+                .map(move -> move.getState() == RebalanceMove.State.MOVING ? move.getReason() : move.getDetail())
+                .distinct()
+                .limit(REASONS_MAX)
+                .collect(Collectors.joining("; "));
+        return "plan " + before.getId() + (reasons.isEmpty() ? "" : ": " + reasons);
     }
 
     /**
@@ -142,8 +164,7 @@ public final class Rebalancing {
         }
         return (plan.getMovesList().stream().anyMatch(move -> isOutdated(plan, move))
                         || !nodesWithShare(plan.getLoadsList()).equals(nodesWithShare(status.getLoadsList()))
-                        || (!balancer.isUneven()
-                                && snapshot.ranking().dueForTrial().isEmpty()))
+                        || !balancer.isUneven())
                 && waiting.isOver(snapshot.newestWorkerMs(), Assignments.WORKER_WAIT_MS);
     }
 
@@ -162,15 +183,12 @@ public final class Rebalancing {
     private NextAction createPlan(long unevenSinceMs) {
         long nowMs = waiting.nowMs();
         boolean isUneven = !snapshot.policy().isManual() && balancer.isUneven();
-        boolean hasTrials = !snapshot.policy().isManual()
-                && !snapshot.ranking().dueForTrial().isEmpty();
         long unevenStartMs = !isUneven ? 0 : unevenSinceMs == 0 ? nowMs : unevenSinceMs;
-        boolean mayBalance = isUneven && hasPassed(balancingStartMs(unevenStartMs));
-        boolean mayTry = hasTrials && hasPassed(snapshot.newestWorkerMs() + Assignments.WORKER_WAIT_MS);
-        if ((mayBalance || mayTry)
+        if (isUneven
+                && hasPassed(balancingStartMs(unevenStartMs))
                 && hasPassed(
                         MaintenanceWindows.nextOpenMs(snapshot.policy().policy().getWindowsList(), nowMs))) {
-            RebalanceProposal proposal = computeProposal(mayBalance);
+            RebalanceProposal proposal = computeProposal();
             if (proposal.getMovesCount() > 0) {
                 return new NextAction(
                         List.of(balanceRequest().setFound(proposal).build()), status, 0, nowMs);
@@ -218,33 +236,23 @@ public final class Rebalancing {
                 .orElse(0);
     }
 
-    private RebalanceProposal computeProposal(boolean mayBalance) {
+    private RebalanceProposal computeProposal() {
         long movesLeftThisHour = snapshot.policy().movesPerHourMax() - Plans.startedWithinHour(plans, waiting.nowMs());
         int movesLimitFloor = hasNewWorker() && !snapshot.policy().hasCustomPlanSize() ? NEW_WORKER_MOVES : 1;
         int movesMax =
                 (int) Math.min(Math.max(planMovesMax(snapshot), movesLimitFloor), Math.max(0, movesLeftThisHour));
-        return propose(snapshot, balancer, movesMax, mayBalance);
+        // A second plan would need another approval, or wait for the operator's own delays.
+        boolean triesNewWorkers = snapshot.policy().mode() == RebalanceMode.REBALANCE_MODE_AUTOMATIC
+                && !snapshot.policy().hasCustomDelays();
+        return propose(snapshot, balancer, movesMax, triesNewWorkers);
     }
 
+    /** @param triesNewWorkers false if only the workers that are distrusted must pass a trial */
     private static RebalanceProposal propose(
-            NamespaceSnapshot snapshot, Balancer balancer, int movesMax, boolean mayBalance) {
-        List<RebalanceMove> moves = new ArrayList<>();
-        // While starts fail, a served shard is risked only on a worker that would get it anyway.
-        boolean startsFail = snapshot.shards().stream()
-                .anyMatch(shard -> shard.hasFailedOnOwner() && !ShardFailures.failsEverywhere(shard.failure()));
-        for (String node : snapshot.ranking().dueForTrial()) {
-            WorkerFailure failure = snapshot.owners().eligibility(node).failure();
-            RebalanceMove move = moves.size() < movesMax
-                    ? balancer.trialMove(
-                            node, failure == null ? "" : failure.getShardId(), failure != null && !startsFail)
-                    : null;
-            if (move != null) {
-                moves.add(move);
-            }
-        }
-        if (mayBalance) {
-            moves.addAll(balancer.balance(movesMax - moves.size()));
-        }
+            NamespaceSnapshot snapshot, Balancer balancer, int movesMax, boolean triesNewWorkers) {
+        Trials trials = snapshot.trials();
+        List<RebalanceMove> moves =
+                balancer.balance(movesMax, id -> (!triesNewWorkers && !trials.isDistrusted(id)) || trials.admit(id));
         return RebalanceProposal.newBuilder()
                 .addAllMoves(moves)
                 .addAllLoads(snapshot.loads(balancer.distribution()))
@@ -271,7 +279,7 @@ public final class Rebalancing {
         NamespaceSnapshot snapshot =
                 NamespaceSnapshot.read(view, namespace, StateRows.read(view).getTimeMs(), memory);
         return propose(
-                snapshot, snapshot.balancer(), force ? DomainLimits.PLAN_MOVES_MAX : planMovesMax(snapshot), true);
+                snapshot, snapshot.balancer(), force ? DomainLimits.PLAN_MOVES_MAX : planMovesMax(snapshot), false);
     }
 
     /** Computes each node's load after the given moves, ignoring those with an unknown shard or node. */

@@ -7,6 +7,7 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardFailure;
 import io.meshkit.v1.ShardStatus;
+import io.meshkit.v1.ShardWorkState;
 import java.util.function.UnaryOperator;
 
 /**
@@ -22,6 +23,9 @@ import java.util.function.UnaryOperator;
  * @param isNew true if it has not been changed since it was created
  * @param isServed true if it has a holder that has started it
  * @param servingSinceMs if it is served, since when, Unix ms
+ * @param hasBeenStarted true if its holder has ever reported that it serves it
+ * @param holderState what its holder last reported
+ * @param ownerIsPreparing true if its owner has reported a slow preparation, while another worker holds it
  * @param failure its last failure, or the default instance
  */
 record ShardLoad(
@@ -37,6 +41,9 @@ record ShardLoad(
         boolean isActive,
         boolean isServed,
         long servingSinceMs,
+        boolean hasBeenStarted,
+        ShardWorkState holderState,
+        boolean ownerIsPreparing,
         ShardFailure failure) {
     /**
      * Extracts the properties from a shard record.
@@ -59,6 +66,9 @@ record ShardLoad(
                 shard.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE,
                 isHeld && ShardHolders.isServing(shard.getHolder()),
                 ShardHolders.servingSinceMs(shard.getHolder()),
+                isHeld && shard.getHolder().hasServingSince(),
+                isHeld ? shard.getHolder().getState() : ShardWorkState.SHARD_WORK_STATE_UNSPECIFIED,
+                isHeld && shard.getHolder().getOwnerIsPreparing(),
                 failure);
     }
 

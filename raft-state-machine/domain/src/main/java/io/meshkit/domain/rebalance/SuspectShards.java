@@ -18,26 +18,6 @@ import java.util.stream.Stream;
  * may be the worker's. The quarantine ends by itself, in case the crashes had another cause.
  */
 final class SuspectShards {
-    /** The groups are just small enough to try all suspects in this many rounds. */
-    private static final int ROUNDS = 4;
-
-    private static final int SUSPICION_TO_QUARANTINE = 2;
-
-    /** A shard that has been involved in this many more crashes than the other recent ones is the only suspect. */
-    private static final int DECISIVE_LEAD = 4;
-
-    private static final long QUARANTINE_MS = 600_000;
-
-    /** It usually takes up to this many crashes to find the shard. Each further one doubles its quarantine. */
-    private static final int CRASHES_TO_FIND = 4;
-
-    private static final int QUARANTINE_DOUBLINGS_MAX = 7;
-
-    /** Shards that were claimed within this time of each other count as started together. */
-    private static final long TOGETHER_MS = 5_000;
-
-    private static final long RESTART_MS = 30_000;
-
     private final NamespaceSnapshot snapshot;
     private final TreeMap<String, ShardLoad> suspectsById = new TreeMap<>();
 
@@ -74,11 +54,11 @@ final class SuspectShards {
                 .filter(shard -> survivedMs(shard) < provenMs(prime.failure()))
                 .toList();
         long alternatives = recent.stream()
-                .filter(shard -> suspicion(prime) - suspicion(shard) < DECISIVE_LEAD)
+                .filter(shard -> suspicion(prime) - suspicion(shard) <= ShardFailures.COINCIDENCES_MAX)
                 .count();
         // Only a new crash is judged, because later ones overwrite the evidence.
         if (snapshot.hasExpiredHolder(prime)
-                && suspicion(prime) >= SUSPICION_TO_QUARANTINE
+                && suspicion(prime) >= ShardFailures.COINCIDENCES_MAX
                 && recent.size() < shards.size()
                 && alternatives == 1) {
             causeIds.add(prime.id());
@@ -92,7 +72,7 @@ final class SuspectShards {
 
     /** Returns how long a worker must have served other shards, for its crash to tell against this one. */
     private static long provenMs(ShardFailure crash) {
-        return Math.max(Times.ms(crash.getSurvived()), ShardFailures.observationMs(crash)) + TOGETHER_MS;
+        return Math.max(Times.ms(crash.getSurvived()), ShardFailures.observationMs(crash)) + Backoff.MIN_MS;
     }
 
     private static long survivedMs(ShardLoad shard) {
@@ -104,12 +84,9 @@ final class SuspectShards {
         return suspectsById.containsKey(shard.id());
     }
 
-    /** Returns how long to quarantine a suspect that has no owner, or 0. */
+    /** Returns how long to quarantine a suspect that has no owner, or 0. Each further crash lengthens it. */
     long newQuarantineMs(ShardLoad shard) {
-        if (!causeIds.contains(shard.id())) {
-            return 0;
-        }
-        return QUARANTINE_MS << Math.clamp(shard.failure().getCount() - CRASHES_TO_FIND, 0, QUARANTINE_DOUBLINGS_MAX);
+        return causeIds.contains(shard.id()) ? Backoff.ofQuarantine(suspicion(shard)) : 0;
     }
 
     /**
@@ -123,7 +100,6 @@ final class SuspectShards {
         List<String> nodes = groups.isEmpty() ? snapshot.ranking().failingNodes() : groups.getFirst();
         List<ShardLoad> due = unowned.stream()
                 .filter(shard -> newQuarantineMs(shard) == 0 && !isInQuarantine(shard))
-                .filter(shard -> !groups.isEmpty() || mayGoToFailingNode(shard))
                 .sorted(Comparator.comparingInt(shard -> shard.failure().getCount()))
                 .toList();
         if (due.isEmpty() || nodes.isEmpty()) {
@@ -134,8 +110,11 @@ final class SuspectShards {
         long sameCount = suspects.stream()
                 .filter(shard -> shard.failure().getCount() == count)
                 .count();
-        long groupSize = Math.ceilDiv(sameCount, (long) ROUNDS * nodes.size());
-        TreeSet<String> free = new TreeSet<>(readyForTrial(nodes, due.getFirst().failure()));
+        // A round is cheaper than a crash, so each worker tries its part in several rounds, and in more for a larger
+        // one.
+        long part = Math.ceilDiv(sameCount, nodes.size());
+        long groupSize = Math.ceilDiv(part, Long.SIZE - Long.numberOfLeadingZeros(part));
+        TreeSet<String> free = new TreeSet<>(witnesses(nodes, due.getFirst().failure()));
         suspects.stream().filter(this::isBeingObserved).forEach(shard -> free.remove(shard.owner()));
         TreeMap<String, Integer> given = new TreeMap<>();
         for (ShardLoad shard : due) {
@@ -152,25 +131,20 @@ final class SuspectShards {
     }
 
     /** Returns the nodes whose crash would tell against a suspect. While there are none, others may have to do. */
-    private List<String> readyForTrial(List<String> nodes, ShardFailure crash) {
-        OwnerRanking ranking = snapshot.ranking();
+    private List<String> witnesses(List<String> nodes, ShardFailure crash) {
+        Trials trials = snapshot.trials();
         List<String> proven = nodes.stream()
-                .filter(node -> ranking.hasServedFor(node, provenMs(crash)))
+                .filter(node -> trials.hasSurvived(node, provenMs(crash)))
                 .toList();
         if (!proven.isEmpty()) {
             return proven;
         }
         // A worker that has once failed to start a shard may be the only one that does not crash.
-        Stream<String> failing = ranking.dueForTrial().stream().filter(ranking.failingNodes()::contains);
+        Stream<String> failing = snapshot.ranking().failingNodes().stream()
+                .filter(node -> !trials.isBackingOff(node) && trials.isInconclusive(node));
         return Stream.concat(
-                        failing, nodes.stream().noneMatch(ranking::hasShardsThatWork) ? nodes.stream() : Stream.empty())
+                        failing, nodes.stream().noneMatch(trials::hasShardsThatWork) ? nodes.stream() : Stream.empty())
                 .toList();
-    }
-
-    /** A failed start replaces the record of a crash, so a shard first waits for the crashed worker to come back. */
-    boolean mayGoToFailingNode(ShardLoad shard) {
-        return !ShardFailures.isEarlyCrash(shard.failure())
-                || snapshot.waiting().isOver(shard.failedAtMs(), RESTART_MS);
     }
 
     private boolean isInQuarantine(ShardLoad shard) {

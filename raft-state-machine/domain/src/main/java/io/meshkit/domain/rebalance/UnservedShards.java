@@ -4,6 +4,7 @@ import io.meshkit.domain.shards.ShardFailures;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.RebalanceState;
 import io.meshkit.v1.RebalanceStatus;
+import io.meshkit.v1.ShardWorkState;
 import io.meshkit.v1.WorkerFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +20,13 @@ final class UnservedShards {
         /** The status already explains that its owner must give it up, or that nothing assigns one. */
         OWNER_UNFIT,
         STARTING,
+        RELEASING,
         OWNER_RESTARTING,
         SUSPECT,
         NO_OWNER,
         NOT_CLAIMED,
         START_FAILED,
+        RELEASE_FAILED,
         QUARANTINED
     }
 
@@ -38,17 +41,19 @@ final class UnservedShards {
     }
 
     /** @param isMoving true if shards are being handed over, which leaves each of them unserved for a moment */
-    static void report(NamespaceSnapshot snapshot, RebalanceStatus.Builder status, boolean isMoving) {
+    static void report(NamespaceSnapshot snapshot, RebalanceStatus.Builder status, boolean isMoving, boolean isUneven) {
         if (snapshot.owners().ownersAreWorkers()) {
-            new UnservedShards(snapshot, status, isMoving).report();
+            new UnservedShards(snapshot, status, isMoving).report(isUneven);
         }
     }
 
-    private void report() {
+    private void report(boolean isUneven) {
+        reportWaitingWorkers(isUneven);
         reportFailingWorkers();
         TreeMap<Cause, List<ShardLoad>> byCause = new TreeMap<>();
         for (ShardLoad shard : snapshot.shards()) {
-            if (shard.isActive() && !shard.isServed()) {
+            if (shard.isActive()
+                    && (!shard.isServed() || shard.holderState() == ShardWorkState.SHARD_WORK_STATE_RELEASING)) {
                 byCause.computeIfAbsent(cause(shard), _ -> new ArrayList<>()).add(shard);
                 status.setUnservedShards(status.getUnservedShards() + 1);
             }
@@ -57,6 +62,12 @@ final class UnservedShards {
     }
 
     private Cause cause(ShardLoad shard) {
+        if (shard.isServed()) {
+            return Cause.RELEASING;
+        }
+        if (shard.holderState() == ShardWorkState.SHARD_WORK_STATE_FAILED && shard.hasBeenStarted()) {
+            return Cause.RELEASE_FAILED;
+        }
         if (shard.owner().isEmpty()) {
             if (Times.ms(shard.failure().getQuarantine()) > 0) {
                 return Cause.QUARANTINED;
@@ -86,6 +97,10 @@ final class UnservedShards {
         switch (cause) {
             case OWNER_UNFIT -> {}
             case STARTING -> waitFor(RebalanceState.REBALANCE_STATE_EXECUTING, count + " starting");
+            case RELEASING -> waitFor(RebalanceState.REBALANCE_STATE_DRAINING, count + " being released");
+            case RELEASE_FAILED ->
+                fail(count + " failing to be released; " + first.id() + " on worker " + first.holder() + ": "
+                        + first.failure().getReason());
             case OWNER_RESTARTING ->
                 waitFor(
                         RebalanceState.REBALANCE_STATE_INVESTIGATING,
@@ -120,6 +135,18 @@ final class UnservedShards {
         }
     }
 
+    private void reportWaitingWorkers(boolean isUneven) {
+        String crashes = snapshot.trials().describeCrashBackoff();
+        if (!crashes.isEmpty()) {
+            waitFor(RebalanceState.REBALANCE_STATE_INVESTIGATING, crashes);
+        }
+        // A trial is no news while nothing waits for it.
+        String trials = snapshot.trials().describeTrials();
+        if (!trials.isEmpty() && (isUneven || status.getState() == RebalanceState.REBALANCE_STATE_DRAINING)) {
+            waitFor(RebalanceState.REBALANCE_STATE_INVESTIGATING, trials);
+        }
+    }
+
     private void reportFailingWorkers() {
         List<String> failing = snapshot.ranking().failingNodes();
         failing.stream().limit(NAMES_MAX).forEach(status::addFailingNodeIds);
@@ -127,17 +154,15 @@ final class UnservedShards {
             return;
         }
         String first = failing.getFirst();
-        String subject = failing.size() == 1
-                ? "worker " + first + " is on probation"
-                : failing.size() + " workers are on probation";
+        String subject = Trials.describe(failing) + " failing";
         // The cause is shown once: with the shards that are failing, or else here.
         WorkerFailure failure =
                 Objects.requireNonNull(snapshot.owners().eligibility(first).failure());
         prepend(
-                snapshot.shards().stream().anyMatch(shard -> !shard.isServed() && shard.hasFailedOnOwner())
+                snapshot.shards().stream()
+                                .anyMatch(shard -> !shard.isServed() && ShardFailures.isFailedStart(shard.failure()))
                         ? subject
-                        : subject + ", because " + first + " failed to start " + failure.getShardId() + ": "
-                                + failure.getReason());
+                        : subject + "; " + failure.getShardId() + " on worker " + first + ": " + failure.getReason());
     }
 
     /** Reports a wait that needs no operator, without hiding a state that says more. */

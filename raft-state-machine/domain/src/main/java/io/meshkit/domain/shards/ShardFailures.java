@@ -11,6 +11,8 @@ import io.meshkit.v1.WorkerDeparturesRow.Departure;
  * The rules for a shard's last failure. A failed start is reported by the worker. A crash is inferred from an expired
  * lease, and counts against every shard that the worker held. The count rises only while each holder dies about as soon
  * after starting the shard as the one before, so a shard that crashes its workers soon stands out from the others.
+ *
+ * <p>These rules run when entries are applied, so changing one of their constants needs a new feature level.
  */
 public final class ShardFailures {
     /** A crash later than this after the start says nothing about the shard. */
@@ -23,8 +25,8 @@ public final class ShardFailures {
 
     private static final long OBSERVATION_MARGIN_MS = 1_000;
 
-    /** A shard that more workers than this have failed to start is probably at fault itself. */
-    private static final int FAILED_WORKERS_MAX = 2;
+    /** This many failures in a row may be chance. With more, the shard or the worker that they share is at fault. */
+    public static final int COINCIDENCES_MAX = 2;
 
     private ShardFailures() {}
 
@@ -34,7 +36,7 @@ public final class ShardFailures {
 
     /** Returns true if so many workers have failed to start the shard that the next failure says nothing about a worker. */
     public static boolean failsEverywhere(ShardFailure failure) {
-        return isFailedStart(failure) && failure.getCount() > FAILED_WORKERS_MAX;
+        return isFailedStart(failure) && failure.getCount() > COINCIDENCES_MAX;
     }
 
     /** Returns true if the worker crashed while it started the shard, or soon after. */

@@ -7,6 +7,7 @@ import io.meshkit.testing.SampledTries;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.ShardFailure;
+import io.meshkit.v1.ShardWorkState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -60,6 +61,9 @@ class BalancerProperties {
                 true,
                 true,
                 0,
+                false,
+                ShardWorkState.SHARD_WORK_STATE_UNSPECIFIED,
+                false,
                 ShardFailure.getDefaultInstance());
     }
 
@@ -84,7 +88,7 @@ class BalancerProperties {
         for (int place : spread.nodesByLoad()) {
             needed += Math.max(0, spread.count(place) - (long) Math.floor(fair));
         }
-        List<RebalanceMove> moves = balancer.balance(Integer.MAX_VALUE);
+        List<RebalanceMove> moves = balancer.balance(Integer.MAX_VALUE, _ -> true);
         assertThat((long) moves.size()).isLessThanOrEqualTo(needed);
         assertThat(moves).doesNotHaveDuplicates();
         for (int place : spread.nodesByLoad()) {
@@ -96,8 +100,8 @@ class BalancerProperties {
                                 nodes.get(spread.indexOf(move.getToNodeId())).acceptsNewShards())
                         .isTrue());
         // The same again gives the same.
-        assertThat(balancer(nodes, slots).balance(Integer.MAX_VALUE)).isEqualTo(moves);
-        assertThat(balancer(nodes, slots).balance(3)).hasSizeLessThanOrEqualTo(3);
+        assertThat(balancer(nodes, slots).balance(Integer.MAX_VALUE, _ -> true)).isEqualTo(moves);
+        assertThat(balancer(nodes, slots).balance(3, _ -> true)).hasSizeLessThanOrEqualTo(3);
     }
 
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE, seed = "1")
@@ -131,11 +135,14 @@ class BalancerProperties {
                         true,
                         true,
                         0,
+                        false,
+                        ShardWorkState.SHARD_WORK_STATE_UNSPECIFIED,
+                        false,
                         ShardFailure.getDefaultInstance()));
             }
         }
         Balancer next = balancer(nodes, placed);
-        next.balance(Integer.MAX_VALUE);
+        next.balance(Integer.MAX_VALUE, _ -> true);
         ShardDistribution spread = next.distribution();
         TreeMap<String, Integer> groups = new TreeMap<>();
         for (int place = 0; place < nodes.size(); place++) {

@@ -24,7 +24,7 @@ function workOf(owner, holder, failure) {
   if (!holder) {
     return failure?.kind === 'start' ? 'failed' : '';
   }
-  return ['preparing', 'failed'].includes(holder.state) ? holder.state : '';
+  return ['preparing', 'releasing', 'failed'].includes(holder.state) ? holder.state : '';
 }
 
 let live = null;
