@@ -12,7 +12,7 @@ import java.util.Random;
  * simulation. The same seed gives the same schedule on every machine.
  *
  * <p>Most steps are independent random choices. They are mixed with scripted scenarios, and with steps for access
- * rights, leases, certificates, shard workers and failovers, which each have their own random generator. A constant
+ * rights, leases, certificates and failovers, which each have their own random generator. A constant
  * {@code X_ONE_IN} means that X is added with a probability of one in that number.
  */
 public final class ScheduleGenerator {
@@ -37,11 +37,6 @@ public final class ScheduleGenerator {
 
     private static final long CERTIFICATES_SEED_OFFSET = 1L << 41;
     private static final int SETTLE_MESSAGES = 16;
-    private static final int WORKERS_ONE_IN = 16;
-    /** Only every fourth seed has shard workers, which also need fault-free periods. */
-    private static final int WORKERS_EVERY = 4;
-
-    private static final long WORKERS_SEED_OFFSET = 1L << 42;
     private static final int FAILOVERS_ONE_IN = 16;
     /** Only every eighth seed has clusters that fail over, because their long pauses let most requests time out. */
     private static final int FAILOVERS_EVERY = 8;
@@ -53,14 +48,13 @@ public final class ScheduleGenerator {
     /**
      * Returns the schedule for a seed.
      *
-     * @param steps the number of basic steps; those for rights, leases, certificates and workers add about a quarter
+     * @param steps the number of basic steps; those for rights, leases and certificates add about a quarter
      */
     public static Schedule random(long seed, int steps) {
         Random random = new Random(seed);
         Random rightsRandom = new Random(~seed);
         Random leasesRandom = new Random(seed + LEASES_SEED_OFFSET);
         Random certificatesRandom = new Random(seed + CERTIFICATES_SEED_OFFSET);
-        Random workersRandom = new Random(seed + WORKERS_SEED_OFFSET);
         Random failoversRandom = new Random(seed + FAILOVERS_SEED_OFFSET);
         boolean hasFailovers = Math.floorMod(seed, FAILOVERS_EVERY) == 7;
         Scenarios scenarios = new Scenarios(random);
@@ -82,11 +76,6 @@ public final class ScheduleGenerator {
             }
             if (seed % CERTIFICATES_EVERY == 0 && certificatesRandom.nextInt(CERTIFICATES_ONE_IN) == 0) {
                 List<Step> addedSteps = certificateSteps(certificatesRandom);
-                schedule.addAll(addedSteps);
-                extraSteps += addedSteps.size();
-            }
-            if (Math.floorMod(seed, WORKERS_EVERY) == 1 && workersRandom.nextInt(WORKERS_ONE_IN) == 0) {
-                List<Step> addedSteps = WorkerScenarios.next(workersRandom);
                 schedule.addAll(addedSteps);
                 extraSteps += addedSteps.size();
             }

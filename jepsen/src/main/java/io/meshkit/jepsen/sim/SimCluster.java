@@ -2,7 +2,6 @@ package io.meshkit.jepsen.sim;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import io.meshkit.domain.LogPosition;
@@ -15,7 +14,6 @@ import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
-import io.meshkit.jepsen.workload.PlanChanges;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.WriteBatch;
@@ -32,7 +30,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A registry cluster for deterministic simulation tests, with a simulated network, clock, clients, shard workers and
+ * A registry cluster for deterministic simulation tests, with a simulated network, clock, clients and
  * watches. A schedule is a list of steps, such as a request, a message delivery or a crash; {@link #step} applies one
  * and checks the invariants. The numbers in a step are arbitrary, and are reduced to valid node, client and key
  * indexes.
@@ -41,18 +39,12 @@ import java.util.OptionalInt;
  * states, with which tests verify that runs are deterministic. Not thread-safe.
  */
 final class SimCluster implements SimWorld {
-    /**
-     * The client id under which the history records the final read of shard rebalancing plans; no real client has it.
-     */
-    private static final String PLANS_READER = "2000000";
-
     private final List<SimNode> nodes = new ArrayList<>();
     private final SimNetwork network;
     private final SimClock clock;
     private final SimHistory history = new SimHistory();
     private final Invariants invariants = new Invariants();
     private final SimClients clients = new SimClients(Simulation.CLIENTS, history, invariants);
-    private final SimWorkers workers;
     private final SimWatches watches = new SimWatches(Simulation.WATCHES, history);
     private final MessageDigest trace;
     private long clusterChangeCount;
@@ -60,7 +52,6 @@ final class SimCluster implements SimWorld {
     SimCluster(int count, Simulation.NodeFactory nodeFactory) {
         network = new SimNetwork(count);
         clock = new SimClock(count);
-        workers = nodeFactory.createWorkers(history, invariants, clock);
         try {
             trace = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -150,8 +141,6 @@ final class SimCluster implements SimWorld {
                         handlerFor(node(lease.node())),
                         lease.kind(),
                         Math.floorMod(lease.back(), Simulation.KEYS));
-            case Step.Work work ->
-                workers.step(Math.abs(work.worker()), node(work.node()), handlerFor(node(work.node())), work.duty());
             case Step.ChangeCluster change -> {
                 var unused = handlerFor(node(change.node()))
                         .propose(FailoverScenarios.command(change, "cluster-" + ++clusterChangeCount), Long.MAX_VALUE);
@@ -277,10 +266,8 @@ final class SimCluster implements SimWorld {
         }
     }
 
-    /** Records the changes of rebalancing plans, and each node's audit log, state and hashes. */
+    /** Records each node's audit log, state and hashes. */
     void recordFinalState() {
-        workers.stopAllWorkers();
-        recordPlanChanges(node(0));
         for (SimNode node : nodes) {
             JsonObject details = new JsonObject();
             details.addProperty("node", "n" + node.id);
@@ -300,18 +287,6 @@ final class SimCluster implements SimWorld {
             hash.addProperty("state", digest(node.state.snapshot()));
             recordFinalEvent("hash", hash, details);
         }
-    }
-
-    private void recordPlanChanges(SimNode node) {
-        JsonArray changes = new JsonArray();
-        for (long revision = 1; revision <= node.state.revision(); revision++) {
-            AuditEntry entry = Journal.get(node.state.view(), revision);
-            if (entry != null) {
-                PlanChanges.appendTo(entry, changes);
-            }
-        }
-        history.add(PLANS_READER, EventType.INVOKE, "plans-read", null, JsonNull.INSTANCE, new JsonObject());
-        history.add(PLANS_READER, EventType.OK, "plans-read", null, changes, new JsonObject());
     }
 
     private void recordFinalEvent(String eventName, JsonElement value, JsonObject details) {

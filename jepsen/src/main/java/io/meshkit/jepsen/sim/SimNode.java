@@ -13,8 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One node of the cluster simulation: a minimal implementation of Raft's log replication, with the production code for
- * batching proposals, linearizable reads and the state machine on top of it. The lessor expires leases, and the
- * rebalancer moves shards.
+ * batching proposals, linearizable reads and the state machine on top of it. The lessor expires leases.
  *
  * <p>An election happens in a single step, and its result depends on which nodes are up, which can reach each other,
  * and whose log is newer. Everything else uses messages. Log entries are durable once they are synced, and the term
@@ -53,7 +52,6 @@ class SimNode {
     private SimReplica replica;
     private long lastCallId;
     final SimLessor lessor;
-    private final SimRebalancer rebalancer;
     private final SimFailover failover;
     private final TreeMap<Long, CompletableFuture<Long>> applyWaiters = new TreeMap<>();
 
@@ -64,7 +62,6 @@ class SimNode {
         this.state = state;
         replica = new SimReplica(this, nodeCount);
         lessor = new SimLessor(this);
-        rebalancer = new SimRebalancer(this);
         failover = new SimFailover(this);
     }
 
@@ -223,7 +220,6 @@ class SimNode {
             }
             replicate();
             lessor.tick();
-            rebalancer.tick();
             failover.tick();
         }
     }

@@ -9,12 +9,9 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.Binding;
-import io.meshkit.v1.ClaimShardsRequest;
 import io.meshkit.v1.Command;
-import io.meshkit.v1.CreateRebalancePlanRequest;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GrantAccessRequest;
@@ -25,29 +22,23 @@ import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RegisterPeerRequest;
-import io.meshkit.v1.RegisterWorkerRequest;
-import io.meshkit.v1.ReleaseShardsRequest;
 import io.meshkit.v1.RevokeAccessRequest;
 import io.meshkit.v1.RevokeCertificatesRequest;
 import io.meshkit.v1.Shard;
-import io.meshkit.v1.ShardClaim;
 import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.UpsertShardRequest;
-import io.meshkit.v1.Worker;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * Builds the state machine commands that the clients and shard workers of the cluster simulation propose, and those
+ * Builds the state machine commands that the clients of the cluster simulation propose, and those
  * that set up its initial records. Reads and writes use config documents with a single field as registers.
  */
 final class SimRequests {
     /** The clients' principal, which is an administrator. */
     static final String PRINCIPAL = "client";
 
-    /** The namespace of the shards that clients assign directly. Workers claim those of another namespace. */
     static final String NAMESPACE = "ns";
 
     static final List<String> PEERS = List.of("p1", "p2", "p3");
@@ -156,64 +147,6 @@ final class SimRequests {
                 requestId);
     }
 
-    /** Registers a worker for shards of {@link SimWorkers#NAMESPACE}. */
-    static Command registerWorker(String peerId, long ttlMs, String requestId) {
-        return command(
-                RegisterWorkerRequest.newBuilder()
-                        .setWorker(Worker.newBuilder()
-                                .setNamespace(SimWorkers.NAMESPACE)
-                                .setNodeId(peerId))
-                        .setLeaseTtl(Durations.fromMillis(ttlMs))
-                        .build(),
-                requestId);
-    }
-
-    static Command claim(String peerId, long lease, String shard, long epoch, String requestId) {
-        return command(
-                ClaimShardsRequest.newBuilder()
-                        .setNamespace(SimWorkers.NAMESPACE)
-                        .setNodeId(peerId)
-                        .setLeaseId(lease)
-                        .addShards(ShardClaim.newBuilder().setShardId(shard).setEpoch(epoch))
-                        .build(),
-                requestId);
-    }
-
-    static Command release(String peerId, long lease, String shard, long epoch, String requestId) {
-        return command(
-                ReleaseShardsRequest.newBuilder()
-                        .setNamespace(SimWorkers.NAMESPACE)
-                        .setNodeId(peerId)
-                        .setLeaseId(lease)
-                        .addShards(ShardClaim.newBuilder().setShardId(shard).setEpoch(epoch))
-                        .build(),
-                requestId);
-    }
-
-    /** Returns a write that is fenced by the shard's owner epoch. Its value is the request id. */
-    static Command fencedWrite(String shard, long epoch, String key, String requestId) {
-        PatchConfigRequest patch = patch(key, requestId, "");
-        return command(
-                patch.toBuilder()
-                        .setOptions(patch.getOptions().toBuilder()
-                                .setFencingShard(shard)
-                                .setFencingToken(epoch))
-                        .build(),
-                requestId);
-    }
-
-    /** Creates a rebalancing plan that moves the shards to the worker. */
-    static Command createPlan(Collection<String> shards, String targetPeer, String requestId) {
-        CreateRebalancePlanRequest.Builder plan =
-                CreateRebalancePlanRequest.newBuilder().setNamespace(SimWorkers.NAMESPACE);
-        shards.forEach(shard -> plan.addMovesBuilder().setShardId(shard).setToNodeId(targetPeer));
-        return command(plan.build(), requestId);
-    }
-
-    static Command approve(String plan, String requestId) {
-        return command(ApproveRebalancePlanRequest.newBuilder().setId(plan).build(), requestId);
-    }
-
     /** Returns the commands that enable all features and create the initial peers, shards, bindings and join token. */
     static List<Command> setup(int shards) {
         List<Command> commands = new ArrayList<>();
@@ -231,14 +164,6 @@ final class SimRequests {
                     .addOperationsBuilder()
                     .getRegisterPeerBuilder()
                     .setPeer(Peer.newBuilder().setId(peer));
-        }
-        for (int i = 0; i < shards; i++) {
-            transaction
-                    .addOperationsBuilder()
-                    .getUpsertShardBuilder()
-                    .setShard(Shard.newBuilder()
-                            .setNamespace(SimWorkers.NAMESPACE)
-                            .setShardId("o" + i));
         }
         commands.add(command(transaction.build(), "setup-peers"));
         for (int i = 0; i < shards; i++) {

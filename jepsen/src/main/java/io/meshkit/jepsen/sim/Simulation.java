@@ -33,11 +33,6 @@ public final class Simulation {
     @FunctionalInterface
     interface NodeFactory {
         SimNode create(int id, int nodes, SimWorld world);
-
-        /** Creates the shard workers. */
-        default SimWorkers createWorkers(SimHistory history, Invariants invariants, SimClock clock) {
-            return new SimWorkers(history, invariants, clock);
-        }
     }
 
     private final SimCluster cluster;
@@ -97,10 +92,6 @@ public final class Simulation {
         judgements.addAll(Checkers.check("shard", cluster.history().filter(SHARD_OPERATIONS::contains)));
         History rbacHistory = cluster.history().filter(RBAC_OPERATIONS::contains);
         Checkers.forWorkload("rbac").forEach(checker -> judgements.add(checker.check(rbacHistory)));
-        // "own" is the shard ownership workload. Its checkers also need the reads of the rebalance plans.
-        History ownershipHistory = cluster.history()
-                .filter(operationName -> operationName.startsWith("own-") || operationName.equals("plans-read"));
-        Checkers.forWorkload("own").forEach(checker -> judgements.add(checker.check(ownershipHistory)));
         History leaseHistory = cluster.history().filter(operationName -> operationName.startsWith("lease-"));
         Checkers.forWorkload("lease").forEach(checker -> judgements.add(checker.check(leaseHistory)));
         return judgements;

@@ -29,19 +29,6 @@ public sealed interface Step {
         LOOK
     }
 
-    /**
-     * The actions of a shard worker. BEGIN registers it with a lease, WRITE sends a write that is fenced by a shard's
-     * epoch, and MOVE is an operator's request to move its shards to another worker.
-     */
-    enum Duty {
-        BEGIN,
-        KEEP_ALIVE,
-        /** Claims and releases shards according to the assignments in the node's state. */
-        FOLLOW,
-        WRITE,
-        MOVE
-    }
-
     /** What happens to a cluster of peers that fails over automatically. */
     enum ClusterEvent {
         CREATE,
@@ -69,9 +56,6 @@ public sealed interface Step {
 
     /** A client creates, renews or reads a lease. {@code back} selects the lease, with 0 for the latest. */
     record Lease(int client, int node, Leases kind, int back) implements Step {}
-
-    /** A shard worker performs one action through this node. */
-    record Work(int worker, int node, Duty duty) implements Step {}
 
     /** The client stops waiting for its response. */
     record GiveUp(int client) implements Step {}

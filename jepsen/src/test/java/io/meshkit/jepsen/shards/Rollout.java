@@ -37,8 +37,13 @@ final class Rollout {
 
     /** Stops this rollout, and replaces the workers that it has started. */
     Rollout rollBack(Consumer<SimWorker> formerVersion) {
-        isCancelled = true;
+        cancel();
         return new Rollout(world, started, formerVersion);
+    }
+
+    /** Lets the current step end, and takes no further one. */
+    void cancel() {
+        isCancelled = true;
     }
 
     private void step() {

@@ -71,9 +71,9 @@ class ShardCostTest {
         return seconds;
     }
 
-    /** The limits are the costs with 0.6.0. */
+    /** With 0.6.0, these cost 109 s and 257 moves, and with fixed ids 212 s and 497 moves. */
     @ParameterizedTest
-    @CsvSource({"false, 9999, 9999", "true, 9999, 9999"})
+    @CsvSource({"false, 112, 257", "true, 212, 497"})
     void goodRollout(boolean keepsIds, int unservedSecondsMax, int movesMax) {
         startFleet(WORKERS, keepsIds);
         Rollout rollout = Rollout.start(world, _ -> {});
@@ -84,16 +84,17 @@ class ShardCostTest {
         assertThat(cost.moves()).isLessThanOrEqualTo(movesMax);
     }
 
+    /** Each limit is a fifth of the cost with 0.6.0, except where the crash comes after the trial and stalls nothing. */
     @ParameterizedTest
     @CsvSource({
-        "false, 0, 9999",
-        "false, 3, 9999",
-        "false, 8, 9999",
-        "false, 25, 99999",
-        "true, 0, 9999",
-        "true, 3, 9999",
-        "true, 8, 9999",
-        "true, 25, 9999"
+        "false, 0, 211",
+        "false, 3, 241",
+        "false, 8, 233",
+        "false, 25, 2212",
+        "true, 0, 55",
+        "true, 3, 78",
+        "true, 8, 168",
+        "true, 25, 423"
     })
     void crashingVersion_andItsRollback(boolean keepsIds, int crashSeconds, int unservedSecondsMax) {
         startFleet(WORKERS, keepsIds);

@@ -92,6 +92,34 @@ class ShardServiceTest {
     }
 
     @Test
+    void movesAndWaits_haveReasons() {
+        startFleet(3, 64);
+        world.keepsIds = false;
+        world.registry.moveReasons.clear();
+        world.worker("new").start();
+        world.passSeconds(5);
+        assertThat(world.status().getState()).isEqualTo(RebalanceState.REBALANCE_STATE_INVESTIGATING);
+        assertThat(world.status().getDetail()).contains("worker new is on trial, and must serve a shard for 10s");
+
+        world.passSeconds(120);
+        world.workers.get(0).stop();
+        world.kill(world.workers.get(1));
+        world.worker("sick").with(worker -> worker.health = Health.THROWS).start();
+        world.passSeconds(120);
+        assertThat(String.join("\n", world.registry.moveReasons))
+                .containsPattern("plan orders.\\d+: the owner has more than its share")
+                .contains(
+                        "its owner w0 has a worker that is shutting down",
+                        "the lease of worker w1 has expired",
+                        "worker sick failed to start it");
+
+        world.worker("broken").with(worker -> worker.health = Health.CRASHES).start();
+        world.passSeconds(60);
+        assertThat(world.status().getState()).isEqualTo(RebalanceState.REBALANCE_STATE_INVESTIGATING);
+        assertThat(world.status().getDetail()).containsPattern("waiting until .*crashed soon after taking a shard");
+    }
+
+    @Test
     void startsFailEverywhere_shardsDoNotCircle_andServiceResumes() {
         world.isDatabaseDown = true;
         IntStream.range(0, 4).forEach(i -> world.worker("w" + i).start());
@@ -132,6 +160,24 @@ class ShardServiceTest {
         world.releaseFromQuarantine("s7");
         world.passSeconds(2);
         assertThat(world.servers()).hasSize(64);
+    }
+
+    /** Each round of the search needs a restart and a slow start, because no other worker can try shards meanwhile. */
+    @Test
+    void shardThatCrashesTheOnlyWorkingWorker_isFoundAlthoughThatOneStartsSlowly() {
+        startFleet(1, 24, worker -> {
+            worker.prepareMs = 9_000;
+            worker.acquireMs = 15_000;
+        });
+        world.keepsIds = false;
+        world.worker("sick").with(worker -> worker.health = Health.HANGS).start();
+        world.crashDelayMsByShard.put("s10", 1_000L);
+        world.crash(world.workers.getFirst());
+        world.passSeconds(900);
+
+        assertThat(world.servers()).hasSize(23);
+        assertThat(world.status().getQuarantinedShardIdsList()).containsExactly("s10");
+        assertThat(world.crashCount).isLessThanOrEqualTo(7);
     }
 
     @Test

@@ -64,6 +64,9 @@ final class ShardWorld implements AutoCloseable {
 
     private long unservedMs;
 
+    /** Until then the registry may not know what a process does, because of a pause, a partition or an election. */
+    private long uninformedUntilMs;
+
     /** The different causes for which workers have died. */
     final Set<String> crashCauses = new HashSet<>();
 
@@ -203,6 +206,12 @@ final class ShardWorld implements AutoCloseable {
     }
 
     private void sample() {
+        if (workers.stream().anyMatch(worker -> worker.process.isAlive() && !worker.process.canReport())) {
+            uninformedUntilMs = time.ms() + LEASE_TTL_MS + REPORT_MS;
+        }
+        if (registry.electionEndMs > 0) {
+            uninformedUntilMs = Math.max(uninformedUntilMs, registry.electionEndMs + LEASE_TTL_MS + REPORT_MS);
+        }
         for (Service service : services.values()) {
             if (service.isServed()) {
                 service.idleSinceMs = -1;
@@ -222,7 +231,7 @@ final class ShardWorld implements AutoCloseable {
             RebalanceStatus status = registry.status(service.namespace);
             boolean looksFine = status.getState() == RebalanceState.REBALANCE_STATE_STEADY
                     || status.getState() == RebalanceState.REBALANCE_STATE_COMPLETED;
-            if (looksFine && time.ms() > service.knownIdleFromMs) {
+            if (looksFine && time.ms() > Math.max(service.knownIdleFromMs, uninformedUntilMs)) {
                 violation(service.shardId + " is idle, but the status is " + status.getState() + ": "
                         + status.getDetail());
             }

@@ -36,6 +36,7 @@ import java.util.function.Consumer;
 final class SimProcess extends SimulatedOwnerContext implements PeerReference {
     private static final Duration PEER_TTL = Duration.ofSeconds(10);
     private static final long NETWORK_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final VirtualTime time;
     private final SimRegistry registry;
@@ -43,8 +44,10 @@ final class SimProcess extends SimulatedOwnerContext implements PeerReference {
     private final BooleanSupplier mayBlock;
     private final List<ShardOwner> owners = new ArrayList<>();
     private final List<Consumer<Shard>> watchers = new ArrayList<>();
-    private final long peerLeaseId;
+    private long peerLeaseId;
     private boolean isAlive = true;
+    private long pausedUntilNanos;
+    private long cutOffUntilNanos;
     private int openOwners;
 
     /** @param mayBlock false if the application's handler returns at once, and so needs no thread */
@@ -53,6 +56,11 @@ final class SimProcess extends SimulatedOwnerContext implements PeerReference {
         this.registry = registry;
         this.peer = peer;
         this.mayBlock = mayBlock;
+        registerPeer();
+        renewPeer();
+    }
+
+    private void registerPeer() {
         RegisterPeerRequest.Builder request =
                 RegisterPeerRequest.newBuilder().setPeer(peer).setLeaseTtl(Durations.fromMillis(PEER_TTL.toMillis()));
         Peer existing = registry.peer(peer.getId());
@@ -63,11 +71,16 @@ final class SimProcess extends SimulatedOwnerContext implements PeerReference {
                 .getPeer()
                 .getLease()
                 .getId();
-        renewPeer();
+        registry.renew(peerLeaseId);
     }
 
     private void renewPeer() {
-        registry.renew(peerLeaseId);
+        if (isConnected()) {
+            registry.renew(peerLeaseId);
+            if (registry.peer(peer.getId()).getStatus() != PeerStatus.PEER_STATUS_ALIVE) {
+                registerPeer();
+            }
+        }
         schedule(this::renewPeer, PEER_TTL.toNanos() / 3);
     }
 
@@ -90,6 +103,25 @@ final class SimProcess extends SimulatedOwnerContext implements PeerReference {
         registry.watchers.removeAll(watchers);
     }
 
+    /** Stops all threads for a while, as a long garbage collection does. */
+    void pause(long ms) {
+        pausedUntilNanos = time.nanos() + TimeUnit.MILLISECONDS.toNanos(ms);
+    }
+
+    /** Loses requests or their answers for a while. The watches resume afterwards. */
+    void cutOff(long ms) {
+        cutOffUntilNanos = time.nanos() + TimeUnit.MILLISECONDS.toNanos(ms);
+    }
+
+    private boolean isConnected() {
+        return time.nanos() >= cutOffUntilNanos && registry.hasLeader();
+    }
+
+    /** Returns true if the process can tell the registry what it does. */
+    boolean canReport() {
+        return isConnected() && time.nanos() >= pausedUntilNanos;
+    }
+
     /** Blocks the handler that calls it. */
     void sleep(long ms) throws InterruptedException {
         if (ms > 0) {
@@ -106,16 +138,23 @@ final class SimProcess extends SimulatedOwnerContext implements PeerReference {
     public <Q extends Message, R extends Message> CompletableFuture<R> call(
             MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         CompletableFuture<R> answer = new CompletableFuture<>();
-        if (isAlive) {
+        boolean isLost = !isConnected();
+        if (isLost) {
+            RegistryException error = RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "no answer", "Try again.");
+            schedule(() -> answer.completeExceptionally(error), Math.min(timeout.toNanos(), ATTEMPT_NANOS));
+        }
+        // A lost call may still arrive, so that only its answer is lost.
+        if (isAlive && (!isLost || (registry.hasLeader() && time.random.nextInt(4) == 0))) {
+            CompletableFuture<R> target = isLost ? new CompletableFuture<>() : answer;
             time.afterNanos(networkDelayNanos(), () -> {
                 try {
                     R response = (R) registry.call(request);
-                    schedule(() -> answer.complete(response), networkDelayNanos());
+                    schedule(() -> target.complete(response), networkDelayNanos());
                 } catch (RegistryException e) {
                     if (e.code() == ErrorCode.INVALID_REQUEST || e.code() == ErrorCode.PRECONDITION_FAILED) {
                         throw new AssertionError("the SDK has sent a request that the registry refuses: " + request, e);
                     }
-                    schedule(() -> answer.completeExceptionally(e), networkDelayNanos());
+                    schedule(() -> target.completeExceptionally(e), networkDelayNanos());
                 }
             });
         }
@@ -129,7 +168,7 @@ final class SimProcess extends SimulatedOwnerContext implements PeerReference {
         Queue<Runnable> events = new ArrayDeque<>();
         Consumer<Runnable> deliver = event -> {
             events.add(event);
-            schedule(() -> events.remove().run(), networkDelayNanos());
+            schedule(() -> events.remove().run(), Math.max(0, cutOffUntilNanos - time.nanos()) + networkDelayNanos());
         };
         Consumer<Shard> watcher = shard -> {
             if (!shard.getNamespace().equals(request.getNamespace())) {
@@ -156,7 +195,9 @@ final class SimProcess extends SimulatedOwnerContext implements PeerReference {
     @Override
     public boolean schedule(Runnable task, long delayNanos) {
         time.afterNanos(delayNanos, () -> {
-            if (isAlive) {
+            if (time.nanos() < pausedUntilNanos) {
+                schedule(task, pausedUntilNanos - time.nanos());
+            } else if (isAlive) {
                 task.run();
             }
         });

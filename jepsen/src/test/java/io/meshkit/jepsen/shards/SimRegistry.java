@@ -13,6 +13,7 @@ import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.KeepAliveRequest;
@@ -29,13 +30,15 @@ import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.SettleLeasesRequest;
 import io.meshkit.v1.Shard;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The real state machine and the real rebalancing decisions, as on a leader that never fails, in virtual time. */
+/** The real state machine and the real rebalancing decisions, in virtual time. An election loses only the leader's memory. */
 final class SimRegistry implements AutoCloseable {
     private static final long START_MS = 1_700_000_000_000L;
     private static final long REACTION_MS = 20;
@@ -50,9 +53,16 @@ final class SimRegistry implements AutoCloseable {
     private final Map<String, Namespace> namespaces = new TreeMap<>();
     final List<Consumer<Shard>> watchers = new CopyOnWriteArrayList<>();
     long entryCount;
+    private long term = 1;
+
+    /** When the last election has ended or will end; 0 if there has been none. */
+    long electionEndMs;
 
     /** How often a shard that had an owner has got another. */
     int moveCount;
+
+    /** The reasons that the audit history gives for changes of owners. */
+    final Set<String> moveReasons = new LinkedHashSet<>();
 
     private static final class Namespace {
         long unevenSinceMs;
@@ -73,6 +83,20 @@ final class SimRegistry implements AutoCloseable {
                         .setVersion("9.9")
                         .build(),
                 "meshkit:upkeep"));
+    }
+
+    /** Nothing happens until the next leader is elected, which gives every lease its whole TTL. */
+    void loseLeader(long ms) {
+        electionEndMs = time.ms() + ms;
+        time.afterMs(ms, () -> {
+            term++;
+            List.copyOf(expiresAtMs.keySet()).forEach(this::renew);
+            namespaces.values().forEach(namespace -> namespace.unevenSinceMs = 0);
+        });
+    }
+
+    boolean hasLeader() {
+        return time.ms() > electionEndMs || electionEndMs == 0;
     }
 
     /** Answers a call. Throws {@link RegistryException} if the registry refuses it. */
@@ -108,9 +132,9 @@ final class SimRegistry implements AutoCloseable {
                 .setLeaderTimeMs(START_MS + time.ms())
                 .addCommands(identified)
                 .build();
-        var applied = machine.apply(store, entry, new LogPosition(1, ++entryCount));
+        var applied = machine.apply(store, entry, new LogPosition(term, ++entryCount));
         store.write(applied.batch());
-        applied.entries().forEach(audited -> audited.getChangesList().forEach(this::publish));
+        applied.entries().forEach(audited -> audited.getChangesList().forEach(change -> publish(audited, change)));
         if (!applied.entries().isEmpty()) {
             namespaces.keySet().forEach(name -> checkWithin(name, REACTION_MS));
         }
@@ -125,7 +149,7 @@ final class SimRegistry implements AutoCloseable {
         }
     }
 
-    private void publish(RecordChange change) {
+    private void publish(AuditEntry entry, RecordChange change) {
         if (change.getAfter().hasWorker() && !change.hasBefore()) {
             renew(change.getAfter().getWorker().getLease().getId());
         }
@@ -133,13 +157,23 @@ final class SimRegistry implements AutoCloseable {
             Shard shard = change.getAfter().getShard();
             String formerOwner = change.getBefore().getShard().getOwnerNodeId();
             moveCount += formerOwner.isEmpty() || formerOwner.equals(shard.getOwnerNodeId()) ? 0 : 1;
+            if (!formerOwner.equals(shard.getOwnerNodeId())) {
+                if (entry.getReason().isEmpty()) {
+                    throw new AssertionError("the history does not say why a shard has moved: " + entry);
+                }
+                moveReasons.add(entry.getReason());
+            }
             namespaces.computeIfAbsent(shard.getNamespace(), _ -> new Namespace());
             watchers.forEach(watcher -> watcher.accept(shard));
         }
     }
 
     private void expireLeases() {
-        SettleLeasesRequest.Builder expiries = SettleLeasesRequest.newBuilder().setTerm(1);
+        time.afterMs(LEASE_CHECK_MS, this::expireLeases);
+        if (!hasLeader()) {
+            return;
+        }
+        SettleLeasesRequest.Builder expiries = SettleLeasesRequest.newBuilder().setTerm(term);
         expiresAtMs.forEach((id, atMs) -> {
             LeaseRow lease = atMs <= time.ms() ? LeaseRows.get(store, id) : null;
             if (lease != null) {
@@ -153,7 +187,6 @@ final class SimRegistry implements AutoCloseable {
         if (expiries.getStepsCount() > 0) {
             apply(Commands.wrapAsSystem(expiries.build(), "meshkit:lessor"));
         }
-        time.afterMs(LEASE_CHECK_MS, this::expireLeases);
     }
 
     private void checkWithin(String name, long delayMs) {
@@ -170,14 +203,18 @@ final class SimRegistry implements AutoCloseable {
     }
 
     private void rebalance(String name, Namespace namespace) {
+        namespace.checkAtMs = Long.MAX_VALUE;
+        if (!hasLeader()) {
+            checkWithin(name, LEASE_CHECK_MS);
+            return;
+        }
         long nowMs = START_MS + time.ms();
         Rebalancing.NextAction next = Rebalancing.next(store, name, nowMs, namespace.unevenSinceMs);
         namespace.unevenSinceMs = next.unevenSinceMs();
         namespace.status = next.status();
-        namespace.checkAtMs = Long.MAX_VALUE;
         for (Message proposal : next.proposals()) {
             Message request = proposal instanceof MoveShardsRequest move
-                    ? move.toBuilder().setTerm(1).build()
+                    ? move.toBuilder().setTerm(term).build()
                     : proposal;
             apply(Commands.wrapAsSystem(request, Rebalancing.PRINCIPAL));
         }

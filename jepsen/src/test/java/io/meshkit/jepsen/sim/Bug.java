@@ -2,26 +2,17 @@ package io.meshkit.jepsen.sim;
 
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.Journal;
-import io.meshkit.domain.rebalance.RebalancePlanKind;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.raft.AppliedRow;
-import io.meshkit.storage.Cursor;
 import io.meshkit.storage.ForwardingView;
-import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;
 import io.meshkit.storage.WriteBatch;
-import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.RebalanceMove;
-import io.meshkit.v1.RebalancePlan;
-import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.StateRow;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -167,28 +158,7 @@ enum Bug {
         boolean votesFor(long candidateTerm, long lastTerm, long lastIndex) {
             return candidateTerm > term();
         }
-    }),
-    /** A worker works on a shard as soon as the registry wants it to, and does not ask whether another still does. */
-    EFFECTIVE_AT_ASSIGNMENT(withWorkers((history, invariants, clock) -> new SimWorkers(history, invariants, clock) {
-        @Override
-        void onAssigned(Worker worker, SimNode leader, Shard shard) {
-            startWork(worker, shard.getShardId(), shard.getOwnerEpoch());
-        }
-    })),
-    /** A worker that is not heard of works on until it hears that its lease has expired. */
-    DRAIN_AFTER_RECONNECT(withWorkers((history, invariants, clock) -> new SimWorkers(history, invariants, clock) {
-        @Override
-        long workDeadlineNanos(long sentNanos) {
-            return Long.MAX_VALUE;
-        }
-    })),
-    /** A new leader goes on with a plan from how everything was when it was made. */
-    PLAN_REPLAYED(withState(id -> new SimState() {
-        @Override
-        StoreView viewForApply(StoreView state) {
-            return new ReplayingView(state, position().term());
-        }
-    }));
+    });
 
     private final Simulation.NodeFactory members;
 
@@ -244,24 +214,6 @@ enum Bug {
                 && new String(put.key(), StandardCharsets.US_ASCII).equals("state");
     }
 
-    private interface Workers {
-        SimWorkers make(SimHistory history, Invariants invariants, SimClock clock);
-    }
-
-    private static Simulation.NodeFactory withWorkers(Workers made) {
-        return new Simulation.NodeFactory() {
-            @Override
-            public SimNode create(int id, int nodes, SimWorld world) {
-                return SimNode.withoutBugs(id, nodes, world);
-            }
-
-            @Override
-            public SimWorkers createWorkers(SimHistory history, Invariants invariants, SimClock clock) {
-                return made.make(history, invariants, clock);
-            }
-        };
-    }
-
     private static Simulation.NodeFactory withState(Function<Integer, SimState> state) {
         return (id, nodes, world) -> new SimNode(id, nodes, world, state.apply(id));
     }
@@ -280,65 +232,6 @@ enum Bug {
             }
             Shard shard = Bytes.parse(Shard.parser(), value);
             return Bytes.of(shard.toBuilder().setOwnerEpoch(0).build());
-        }
-    }
-
-    /** Running plans that no change has touched in this term, and their shards, as they were when the plan was made. */
-    private static final class ReplayingView extends ForwardingView {
-        private final StoreView state;
-        private final long term;
-
-        ReplayingView(StoreView state, long term) {
-            super(state);
-            this.state = state;
-            this.term = term;
-        }
-
-        @Override
-        public byte @Nullable [] get(Table table, byte[] key) {
-            byte[] value = super.get(table, key);
-            if (value == null || !table.equals(Tables.RECORDS)) {
-                return value;
-            }
-            return switch (key[0]) {
-                case RowKeys.REBALANCE_PLAN -> {
-                    RebalancePlan plan = Bytes.parse(RebalancePlan.parser(), value);
-                    yield isReplayed(plan) ? Bytes.of(asMade(plan)) : value;
-                }
-                case RowKeys.SHARD -> Bytes.of(asPlanned(Bytes.parse(Shard.parser(), value)));
-                default -> value;
-            };
-        }
-
-        private boolean isReplayed(RebalancePlan plan) {
-            AuditEntry change = Journal.get(state, plan.getMeta().getModRevision());
-            return plan.getState() == RebalancePlanState.REBALANCE_PLAN_STATE_EXECUTING
-                    && change != null
-                    && change.getTerm() < term;
-        }
-
-        private static RebalancePlan asMade(RebalancePlan plan) {
-            RebalancePlan.Builder made = plan.toBuilder();
-            made.getMovesBuilderList()
-                    .forEach(move -> move.setState(RebalanceMove.State.PENDING).setAttempts(0));
-            return made.build();
-        }
-
-        private Shard asPlanned(Shard shard) {
-            byte[] plans = RebalancePlanKind.namespacePrefix(shard.getNamespace());
-            try (Cursor cursor = state.scan(Tables.RECORDS, plans, Keys.prefixEnd(plans))) {
-                while (cursor.next()) {
-                    RebalancePlan plan = Bytes.parse(RebalancePlan.parser(), cursor.value());
-                    for (RebalanceMove move : isReplayed(plan) ? plan.getMovesList() : List.<RebalanceMove>of()) {
-                        if (move.getShardId().equals(shard.getShardId())) {
-                            return shard.toBuilder()
-                                    .setOwnerNodeId(move.getFromNodeId())
-                                    .build();
-                        }
-                    }
-                }
-            }
-            return shard;
         }
     }
 

@@ -53,10 +53,6 @@ class SimulationProperties {
                         8,
                         Combinators.combine(client, node, Arbitraries.of(Step.Leases.class), watch)
                                 .as(Step.Lease::new)),
-                Tuple.of(
-                        8,
-                        Combinators.combine(watch, node, Arbitraries.of(Step.Duty.class))
-                                .as(Step.Work::new)),
                 Tuple.of(16, message.map(Step.Deliver::new)),
                 Tuple.of(14, Arbitraries.integers().between(1, 24).map(Step.Run::new)),
                 Tuple.of(5, node.map(Step.Sync::new)),
