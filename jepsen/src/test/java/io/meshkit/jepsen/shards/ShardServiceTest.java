@@ -92,6 +92,19 @@ class ShardServiceTest {
     }
 
     @Test
+    void startThatHangsBeyondItsLease_isReportedUnderTheNextOne() {
+        SimWorker sick = world.worker("sick").with(worker -> worker.health = Health.HANGS).start();
+        world.createShards(NAMESPACE, 1);
+        world.passSeconds(60);
+        sick.process.pause(12_000);
+        world.passSeconds(60);
+        world.worker("healthy").start();
+        world.passSeconds(60);
+
+        assertThat(world.servedCounts()).isEqualTo(Map.of("healthy", 1L));
+    }
+
+    @Test
     void movesAndWaits_haveReasons() {
         startFleet(3, 64);
         world.keepsIds = false;

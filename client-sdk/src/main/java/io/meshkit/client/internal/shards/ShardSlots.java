@@ -99,6 +99,8 @@ public final class ShardSlots {
         if (currentLeaseId != leaseId) {
             currentLeaseId = leaseId;
             claims.setLease(leaseId);
+            // Reports are dropped while there is no lease.
+            slots.values().forEach(ShardSlot::forgetReport);
         }
         leaseGuard = guard;
         reconcileAll();
@@ -116,10 +118,7 @@ public final class ShardSlots {
         currentLeaseId = 0;
         claims.setLease(0);
         releasingCount = 0;
-        for (ShardSlot slot : slots.values()) {
-            slot.request = null;
-            slot.forgetReport();
-        }
+        slots.values().forEach(slot -> slot.request = null);
         retries.retryAll();
         reconcileAll();
     }

@@ -1,4 +1,5 @@
 package io.meshkit.domain.rebalance;
+import io.meshkit.domain.shards.ShardFailures;
 
 import io.meshkit.domain.placement.Locality;
 import io.meshkit.v1.RebalanceMove;
@@ -272,6 +273,8 @@ final class Balancer {
         Node node = distribution.nodes().get(sourceIndex);
         return distribution.shardsOn(sourceIndex).stream()
                 .filter(shard -> isMovable(shard) && shard.owner().equals(node.id()))
+                // Its back-off decides where a shard goes that fails to start.
+                .filter(shard -> !ShardFailures.isFailedStart(shard.failure()))
                 .sorted(Comparator.comparing((ShardLoad shard) -> isNear(node, shard))
                         // A failed trial must not overwrite the record of the last one.
                         .thenComparingLong(ShardLoad::failedAtMs)
