@@ -396,7 +396,9 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
             long nowNanos = context.nanoTime();
             boolean handoverIdle =
                     retired && Math.min(nowNanos - retiredNanos, slots.idleNanos()) > HANDOVER_IDLE_TIMEOUT.toNanos();
-            if (handoverIdle || nowNanos - closingNanos > options.closeWithin().toNanos() / 2) {
+            // A new owner that does not claim may have died, and releasing helps nobody until its lease has expired.
+            long waitNanos = options.closeWithin().toNanos() / 6 * (slots.isAwaitingNewOwner() ? 4 : 3);
+            if (handoverIdle || nowNanos - closingNanos > waitNanos) {
                 releaseShards();
             }
         }

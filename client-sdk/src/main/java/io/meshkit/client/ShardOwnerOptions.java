@@ -141,7 +141,7 @@ public final class ShardOwnerOptions {
 
     /**
      * Sets the positive time limit of {@link ShardOwner#close}. For the first half, the worker keeps serving each shard
-     * until another worker takes over; then it releases the rest.
+     * until another worker takes over; then it releases the rest. It waits for two thirds if a new owner is about to claim one.
      */
     public ShardOwnerOptions withCloseWithin(Duration closeWithin) {
         requirePositive("closeWithin", closeWithin);

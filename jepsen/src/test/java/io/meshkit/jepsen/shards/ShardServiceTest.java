@@ -104,6 +104,23 @@ class ShardServiceTest {
         assertThat(world.servedCounts()).isEqualTo(Map.of("healthy", 1L));
     }
 
+    /** The trial ends before the lease shows the crash, so the dead worker is assigned the closing worker's shards. */
+    @Test
+    void workerThatDiesLateInItsTrial_costsOnlyItsOwnShard() {
+        startFleet(4, 64);
+        world.keepsIds = false;
+        SimWorker doomed = world.worker("doomed").start();
+        world.passSeconds(1);
+        world.workers.getFirst().stop();
+        world.passSeconds(9);
+        world.kill(doomed);
+        for (int second = 0; second < 30; second++) {
+            world.passSeconds(1);
+            assertThat(world.servers().size()).isGreaterThanOrEqualTo(63);
+        }
+        assertThat(world.registry.moveReasons).noneMatch(reason -> reason.contains("has no worker"));
+    }
+
     @Test
     void movesAndWaits_haveReasons() {
         startFleet(3, 64);
@@ -122,6 +139,7 @@ class ShardServiceTest {
         assertThat(String.join("\n", world.registry.moveReasons))
                 .containsPattern("plan orders.\\d+: the owner has more than its share")
                 .contains(
+                        "the new owner is on trial with one shard",
                         "its owner w0 has a worker that is shutting down",
                         "the lease of worker w1 has expired",
                         "worker sick failed to start it");

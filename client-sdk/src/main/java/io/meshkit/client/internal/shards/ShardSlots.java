@@ -238,6 +238,12 @@ public final class ShardSlots {
         return handingOver ? 0 : now - lastChangeNanos;
     }
 
+    /** Returns true if a shard that is being served has a new owner, which has yet to claim it. */
+    public boolean isAwaitingNewOwner() {
+        long now = context.nanoTime();
+        return slots.values().stream().anyMatch(slot -> slot.shard != null && slot.isAwaitingNewOwner(now));
+    }
+
     /** Deals with slow handlers, and confirms claims that predate a failover. Must be called periodically. */
     public void checkPeriodically() {
         long now = context.nanoTime();

@@ -90,6 +90,11 @@ public final class WorkerDepartures {
                 .orElse(null);
     }
 
+    /** Returns true if the node's last worker ended because its lease expired. */
+    public boolean hasCrashed(String nodeId) {
+        return crashOfNode(nodeId) != null;
+    }
+
     /** Returns the departure of the holder if its lease has expired, otherwise null. */
     public @Nullable Departure crashOf(ShardHolder holder) {
         Departure crash = crashOfNode(holder.getNodeId());

@@ -1,4 +1,5 @@
 package io.meshkit.domain.rebalance;
+import java.util.function.Predicate;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.StateRows;
@@ -251,8 +252,12 @@ public final class Rebalancing {
     private static RebalanceProposal propose(
             NamespaceSnapshot snapshot, Balancer balancer, int movesMax, boolean triesNewWorkers) {
         Trials trials = snapshot.trials();
-        List<RebalanceMove> moves =
-                balancer.balance(movesMax, id -> (!triesNewWorkers && !trials.isDistrusted(id)) || trials.admit(id));
+        Predicate<String> isTried = id -> trials.isOnTrial(id) && (triesNewWorkers || trials.isDistrusted(id));
+        List<RebalanceMove> moves = balancer.balance(movesMax, id -> !isTried.test(id) || trials.admit(id)).stream()
+                .map(move -> isTried.test(move.getToNodeId())
+                        ? move.toBuilder().setReason("the new owner is on trial with one shard").build()
+                        : move)
+                .toList();
         return RebalanceProposal.newBuilder()
                 .addAllMoves(moves)
                 .addAllLoads(snapshot.loads(balancer.distribution()))

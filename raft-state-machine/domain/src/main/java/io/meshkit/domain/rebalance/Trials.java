@@ -270,7 +270,11 @@ final class Trials {
     }
 
     static String describe(List<String> nodeIds) {
-        return nodeIds.size() == 1 ? "worker " + nodeIds.getFirst() + " is" : nodeIds.size() + " workers are";
+        return switch (nodeIds.size()) {
+            case 1 -> "worker " + nodeIds.getFirst() + " is";
+            case 2 -> "workers " + String.join(" and ", nodeIds) + " are";
+            default -> "worker " + nodeIds.getFirst() + " and " + (nodeIds.size() - 1) + " others are";
+        };
     }
 
     /** Returns true if the shard's last holder is among the recent early crashes. */
