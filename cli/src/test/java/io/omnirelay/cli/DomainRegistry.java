@@ -1,4 +1,6 @@
 package io.omnirelay.cli;
+import io.meshkit.domain.query.ReadMemory;
+import io.meshkit.v1.SimulateMutationsRequest;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -77,7 +79,15 @@ public final class DomainRegistry implements AutoCloseable {
                     .setFeatureLevel(FeatureLevel.NEWEST)
                     .build();
         }
-
+        if (request instanceof SimulateMutationsRequest simulation) {
+            return machine.simulate(
+                            store,
+                            simulation,
+                            mutation -> identified(Commands.wrap(mutation, ADMINISTRATOR)),
+                            System.currentTimeMillis(),
+                            ReadMemory.UNLIMITED)
+                    .build();
+        }
         if (Queries.isQuery(request.getDescriptorForType())) {
             return switch (Queries.execute(store, request)) {
                 case QueryResult.Answered answered -> answered.response();

@@ -1,4 +1,8 @@
 package io.meshkit.domain;
+import io.meshkit.domain.query.ReadMemory;
+import java.util.function.Function;
+import io.meshkit.v1.SimulateMutationsResponse;
+import io.meshkit.v1.SimulateMutationsRequest;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessGate;
@@ -151,6 +155,18 @@ public final class RegistryStateMachine {
      */
     public Optional<CommandOutcome> earlierOutcome(StoreView view, Command command, boolean allowExpensive) {
         return Optional.ofNullable(readOnlyApplier(view, 0).earlierOutcome(toRequest(command), allowExpensive));
+    }
+
+    /**
+     * Evaluates mutations one after another, without writing anything.
+     *
+     * @param toCommand makes the command that a request would become, or throws why the node would refuse it
+     */
+    public SimulateMutationsResponse.Builder simulate(
+            StoreView view, SimulateMutationsRequest request, Function<Message, Command> toCommand, long nowMs, ReadMemory memory) {
+        EntryApplier applier = new EntryApplier(
+                view, environment, RegistryStateMachine::checkFencing, new AccessGate(), new PolicyGate(), nowMs, 0, 0);
+        return new MutationSimulation(applier, environment.limits(), toCommand.andThen(RegistryStateMachine::toRequest), memory).run(request);
     }
 
     /** Returns an applier for use outside the log: it bypasses the apply thread's caches, and has term and index 0. */

@@ -1,4 +1,8 @@
 package io.meshkit.server.api;
+import io.meshkit.storage.StoreView;
+import java.util.function.Function;
+import io.meshkit.v1.SimulateMutationsResponse;
+import io.meshkit.v1.SimulateMutationsRequest;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
@@ -126,6 +130,36 @@ public final class Mutations {
             }
             Message response = MutationResponses.of(rpc, preprocessed, outcome);
             renewReplayedLeases(request, response, caller);
+            return response;
+        }
+    }
+
+    /** Answers SimulateMutations: each mutation passes the checks of {@link #write}, and is decided on this view. */
+    SimulateMutationsResponse.Builder simulate(
+            StoreView view, SimulateMutationsRequest request, Principal caller, Deadline deadline) {
+        Function<Message, Command> toCommand = mutation -> {
+            Message valid = RequestValidator.validate(mutation, _ -> Optional.empty());
+            Command command = buildCommand(rpcs.preprocessorOf(valid.getClass()).preprocess(valid, caller).request(), caller);
+            requireFeatureLevel(command, deadline);
+            return command;
+        };
+        try (ReadHeap heap = new ReadHeap()) {
+            SimulateMutationsResponse.Builder response =
+                    stateMachine.simulate(view, request, toCommand, clock.millis(), bytes -> {
+                        if (deadline.passed()) {
+                            throw RegistryException.of(
+                                    ErrorCode.LIMIT_EXCEEDED,
+                                    "the mutations could not be simulated before the deadline",
+                                    "Simulate fewer at a time.");
+                        }
+                        heap.hold(bytes);
+                    });
+            // One entry is enough for the audit history, and a request can have thousands.
+            response.getRefusalsMap().values().stream()
+                    .filter(error -> error.getCode().equals(ErrorCode.FORBIDDEN.name()))
+                    .findFirst()
+                    .ifPresent(error -> denials.record(
+                            error, caller.name(), caller.caller().credentialLabel(), "SimulateMutations"));
             return response;
         }
     }

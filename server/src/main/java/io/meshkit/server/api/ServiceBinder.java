@@ -1,4 +1,5 @@
 package io.meshkit.server.api;
+import io.meshkit.v1.SimulateMutationsRequest;
 
 import com.google.protobuf.Message;
 import io.grpc.Context;
@@ -62,6 +63,8 @@ public final class ServiceBinder {
         this.rpcs = rpcs;
         this.watches = watches;
         this.requestTimeoutMs = requestTimeoutMs;
+        rpcs.on(SimulateMutationsRequest.class, (request, caller, deadline) -> reads.readAtLevel(
+                request.getRead(), deadline, (view, info) -> mutations.simulate(view, request, caller, deadline).setReadInfo(info).build()));
     }
 
     /**

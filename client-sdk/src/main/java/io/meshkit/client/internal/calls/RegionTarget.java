@@ -1,4 +1,5 @@
 package io.meshkit.client.internal.calls;
+import io.meshkit.v1.TransactionServiceGrpc;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -43,6 +44,7 @@ public enum RegionTarget {
             ProbeServiceGrpc.SERVICE_NAME,
             ExperimentServiceGrpc.SERVICE_NAME,
             ReplicationServiceGrpc.SERVICE_NAME);
+    private static final Set<String> PRIMARY_SERVICES = Set.of(LeaseServiceGrpc.SERVICE_NAME, TransactionServiceGrpc.SERVICE_NAME);
     private static final Pattern HOME_RPCS = Pattern.compile("Token|Certificate|Approval"
             + "|/(Join|ApproveMutation|RejectMutation|GetServiceStatus|ReportConfig|GetConfigStatus)$");
     private static final Set<String> HOME_KINDS =
@@ -54,7 +56,7 @@ public enum RegionTarget {
                 || HOME_RPCS.matcher(method.getFullMethodName()).find()) {
             return HOME;
         }
-        return kind == VerbKind.VERB_KIND_MUTATION || service.equals(LeaseServiceGrpc.SERVICE_NAME) ? PRIMARY : ANY;
+        return kind == VerbKind.VERB_KIND_MUTATION || PRIMARY_SERVICES.contains(service) ? PRIMARY : ANY;
     }
 
     /**

@@ -316,6 +316,11 @@ final class CommandEvaluator {
     }
 
     private void appendToJournal(CommandContext context, String rpcName, @Nullable ChangeOrigin origin) {
+        // Nothing reads the journal of a simulation, which has no log entry.
+        if (index == 0) {
+            journalBytes += context.changedBytes();
+            return;
+        }
         long bytesBefore = counters.journalBytes;
         auditEntries.add(journal.append(overlay, context, rpcName, origin, index));
         auditEntryBytes.add(Math.toIntExact(counters.journalBytes - bytesBefore));

@@ -208,6 +208,23 @@ public final class EntryApplier {
         return orPostponed(() -> evaluator.dryRun(request, Budget.forOperation(request.operation(), mayBeCostly)));
     }
 
+    /** Evaluates the command outside the log, and lets later ones see its changes. */
+    public CommandOutcome simulate(DecodedCommand<?> request) {
+        ErrorDetail restoreError = evaluator.checkNotRestoring(request.handler());
+        return restoreError != null
+                ? evaluator.rejected(restoreError)
+                : evaluator.decide(request, Requests.options(request.operation()), Budget.forOperation(request.operation(), true)).outcome();
+    }
+
+    /** Returns about how many bytes of old and new records the commands so far have changed. */
+    public long changedBytes() {
+        return evaluator.journalBytes();
+    }
+
+    public long recordCount(RecordKind<?> kind) {
+        return counters().count(kind.name());
+    }
+
     /** Returns the number of the entry's commands that have been applied, including those of earlier parts. */
     public int appliedCommandCount() {
         return appliedCommandCount;
