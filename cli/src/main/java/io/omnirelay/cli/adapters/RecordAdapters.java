@@ -102,8 +102,6 @@ public final class RecordAdapters {
             // Action policies, which restrict changes, come last so that they cannot block the rest of the import.
             POLICY);
 
-    /** The kinds whose records cannot be deleted while another record refers to them. */
-    public static final List<RecordAdapter> REFERENCED = List.of(CLUSTER, PEER, ROLE);
 
     private RecordAdapters() {}
 

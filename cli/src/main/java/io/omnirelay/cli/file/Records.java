@@ -28,6 +28,11 @@ public interface Records extends AutoCloseable {
         return "";
     }
 
+    /** Returns true if the input names the record, but says that it is not to be imported now. It is then not pruned. */
+    default boolean leavesOut(RecordAdapter kind, String name) {
+        return false;
+    }
+
     /** Returns the name of a file that is marked as a limited export, if there is one. */
     default Optional<String> limitedExport() {
         return Optional.empty();

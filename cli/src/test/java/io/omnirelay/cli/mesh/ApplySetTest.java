@@ -39,10 +39,7 @@ class ApplySetTest extends ApplyFixture {
                         policies: [{id: a, verbs: [DrainPeer], requireReason: true}]
                         """).out()).contains("13 created");
         String removals = """
-                - policy a
                 - issuing policy i
-                - binding b
-                - role r
                 - service old
                 - rebalance policy n
                 - quota *
@@ -51,6 +48,9 @@ class ApplySetTest extends ApplyFixture {
                 - peer p
                 - cluster top
                 - cluster base
+                - binding b
+                - role r
+                - policy a
                 """;
 
         assertThat(piped("apply --set a", services("kept")).err()).contains("12 records have left the files");

@@ -75,7 +75,7 @@ class ImportExportTest {
     private List<String> changes() {
         return registry.server().calls().stream()
                 .map(FakeRegistry.Call::method)
-                .filter(method -> !method.matches("Get.*|List.*|WhoAmI"))
+                .filter(method -> !method.matches("Get.*|List.*|WhoAmI|SimulateMutations"))
                 .toList();
     }
 
@@ -238,8 +238,7 @@ class ImportExportTest {
         assertThat(tried.get()).isLessThan(1_000);
 
         registry.server().on("RegisterPeer", registry::answer);
-        // The registry repeats its answers for the first hundred.
-        assertThat(importing("--import-id", "i").out()).contains("2000 created, 0 changed, 0 unchanged, 0 failed");
+        assertThat(importing("--import-id", "i").out()).contains("1900 created, 0 changed, 100 unchanged, 0 failed");
     }
 
     @Test

@@ -12,7 +12,7 @@ import picocli.CommandLine.ParentCommand;
 
 /**
  * {@code omnirelay mesh diff}: shows how the registry differs from files of records, like {@code kubectl diff}. It
- * is a dry run of {@code mesh apply} with another exit code.
+ * prints the plan that {@code mesh apply} would carry out.
  */
 @Command(
         name = "diff",

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.mesh.bulk;
+import java.util.stream.Stream;
 
 import io.omnirelay.cli.ops.imports.Difference;
 import io.omnirelay.cli.ops.imports.ImportResult;
@@ -27,8 +28,15 @@ final class ImportChanges {
         StringBuilder text = new StringBuilder(MARKS.getOrDefault(result.outcome(), ""));
         text.append(result.noun()).append(' ').append(result.name()).append('\n');
         for (Difference difference : result.differences()) {
-            appendFieldLine(text, '-', difference.field(), difference.before());
-            appendFieldLine(text, '+', difference.field(), difference.after());
+            String lines = difference.lineDiff();
+            if (lines.isEmpty()) {
+                appendFieldLine(text, '-', difference.field(), difference.before());
+                appendFieldLine(text, '+', difference.field(), difference.after());
+            } else {
+                text.append("    ~ ").append(difference.field()).append(":\n");
+                // Only line feeds end the lines of a diff.
+                Stream.of(lines.split("\n")).skip(2).forEach(line -> text.append("      ").append(line).append('\n'));
+            }
         }
         return text.toString();
     }

@@ -14,10 +14,8 @@ import io.omnirelay.cli.mesh.services.RoleNotes;
 import io.omnirelay.cli.ops.imports.ApplyOptions;
 import io.omnirelay.cli.ops.imports.ApplyRules;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import io.omnirelay.cli.ops.imports.ImportRun;
 import io.omnirelay.cli.ops.imports.ImportSummary;
-import io.omnirelay.cli.ops.imports.Importer;
-import io.omnirelay.cli.ops.imports.Importer.OnExisting;
+import io.omnirelay.cli.ops.imports.Planner.OnExisting;
 import io.omnirelay.cli.ops.imports.NamedSet;
 import io.omnirelay.cli.ops.imports.RecordClient;
 import io.omnirelay.cli.ops.imports.WriteRules;
@@ -32,15 +30,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options that {@code mesh import}, {@code apply}, {@code diff} and {@code config import} share, and the code that
- * runs the import and prints its progress and summary.
+ * The options that {@code mesh import}, {@code apply}, {@code diff} and {@code config import} share.
  */
 @IgnoredOptions("--consistency")
 final class ImportFlags {
     private static final Duration RECORD_TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
-    /** The exit code of a command that was interrupted by Ctrl-C. */
-    private static final int INTERRUPTED_EXIT_CODE = 130;
 
     @Option(
             names = "--concurrency",
@@ -83,7 +78,7 @@ final class ImportFlags {
      * @param source opens the input
      * @param apply null for an import, which does not consider who owns a field
      */
-    private record Job(
+    record Job(
             String description,
             Supplier<Records> source,
             List<RecordAdapter> kinds,
@@ -107,76 +102,19 @@ final class ImportFlags {
         if (concurrency < 1 || concurrency > 1024) {
             throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "a number from 1 to 1024");
         }
-        boolean dryRun = action == Action.PREVIEW_CHANGES;
         Streams streams = mesh.streams();
         String id = importId == null ? UUID.randomUUID().toString() : importId;
-        MutationOptions options = options(job.description(), id, dryRun);
-        Progress progress = new Progress(streams);
-        ImportReport report = new ImportReport(streams, mesh.global().format(), progress);
         try (Records records = job.source().get();
-                Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)
-                        .requiringSupportedQuorum()) {
-            RecordClient client = new RecordClient(session);
-            ImportSummary summary = new ImportSummary(records);
-            ImportRun run = new ImportRun(importer(session, client, job, options, id), concurrency, summary, result -> {
-                if (action != Action.APPLY) {
-                    report.add(result);
-                }
-                progress.show(
-                        dryRun ? "comparing" : "importing", Math.min(summary.total(), records.size()), records.size());
-            });
-            ApplyOptions apply = job.apply();
-            NamedSet set = apply == null || !apply.hasSet()
-                    ? null
-                    : new NamedSet(client, options, apply, records, job.kinds(), note -> {
-                        progress.clear();
-                        streams.note(note);
-                    });
-            try (Interrupt interrupt = new Interrupt(run::stop, streams, INTERRUPTED_EXIT_CODE)) {
-                run.run(records);
-                summary.addNotTried(records.size() - summary.total());
-                if (set != null) {
-                    set.finish(run, summary);
-                }
-                report.finish(summary, id, dryRun);
-                if (run.endedEarly()) {
-                    streams.err()
-                            .println("The import stopped early, with "
-                                    + (summary.count(Outcome.NOT_TRIED) + summary.count(Outcome.UNANSWERED))
-                                    + " records left. To resume, repeat the command with --import-id " + id);
-                } else {
-                    // Warn if an imported peer's role, which is also its service name, is invalid or taken in service
-                    // discovery.
-                    run.roles().forEach(role -> RoleNotes.print(session.client(), role, streams::note));
-                    if (!dryRun) {
-                        FailoverChecks.note(session, run.automaticClusters(), streams::note);
-                    }
-                }
-            }
-            return summary;
+                Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT).requiringSupportedQuorum()) {
+            return new ImportJob(session, streams, mesh.global().format(), records, action)
+                    .run(job, options(job.description(), id), id, concurrency);
         }
     }
 
-    private static Importer importer(
-            Session session, RecordClient client, Job job, MutationOptions options, String id) {
-        Set<String> balancedNamespaces = client.balancedNamespaces();
-        ApplyOptions apply = job.apply();
-        return new Importer(
-                client,
-                options,
-                id,
-                job.onExisting(),
-                apply == null
-                        ? new WriteRules(balancedNamespaces, job.overridesOperator())
-                        : new ApplyRules(apply, balancedNamespaces),
-                session::requireEnforced);
-    }
-
-    private MutationOptions options(String file, String id, boolean dryRun) {
+    private MutationOptions options(String file, String id) {
         return MutationOptions.newBuilder()
                 .setReason(reason == null ? "import of " + file : reason)
                 .setChangeTicket(ticket == null ? "import-" + id : ticket)
-                .setDryRun(dryRun)
                 .build();
     }
 }

@@ -2,7 +2,7 @@ package io.omnirelay.cli.mesh.bulk;
 
 import io.omnirelay.cli.adapters.Owner;
 import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.ops.imports.Importer.OnExisting;
+import io.omnirelay.cli.ops.imports.Planner.OnExisting;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.imports;
+import io.omnirelay.cli.ops.imports.WriteRules.Kept;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -31,8 +32,7 @@ public final class ApplyRules extends WriteRules {
         return true;
     }
 
-    @Override
-    boolean hasSet() {
+    private boolean hasSet() {
         return options.hasSet();
     }
 
@@ -75,19 +75,20 @@ public final class ApplyRules extends WriteRules {
     }
 
     @Override
-    Plan plan(RecordAdapter adapter, Message fileRecord, Message storedRecord) {
+    Target target(RecordAdapter adapter, Message fileRecord, Message storedRecord, Message current) {
         Owner storedOwner = FieldOwners.ofRecord(storedRecord);
         Owner recordOwner = storedOwner == Owner.FILE ? FieldOwners.ofRecord(fileRecord) : storedOwner;
         boolean hasProcess = FieldOwners.isHeld(storedRecord)
                 || (fileRecord instanceof Shard shard
                         && (autoBalancedNamespaces.contains(shard.getNamespace()) || refersToAbsentPeer(shard)));
-        Message current = adapter.withoutServerFields(storedRecord);
         Message record = FieldOwners.withSet(fileRecord, setFor(fileRecord, current, recordOwner));
         Message normalized = adapter.normalized(record, current, autoBalancedNamespaces);
 
+        if (record.equals(current)) {
+            return new Target(current, List.of(), recordOwner != Owner.FILE);
+        }
         Message.Builder desired = normalized.toBuilder();
         List<Kept> kept = new ArrayList<>();
-
         for (FieldDescriptor field : record.getDescriptorForType().getFields()) {
             Owner owner = FieldOwners.ofField(field, recordOwner, hasProcess);
             if (owner == Owner.FILE) {
@@ -105,7 +106,7 @@ public final class ApplyRules extends WriteRules {
                         .forEach(difference -> kept.add(new Kept(owner, difference)));
             }
         }
-        return new Plan(desired.build(), kept, recordOwner != Owner.FILE);
+        return new Target(desired.build(), kept, recordOwner != Owner.FILE);
     }
 
     /** Returns the set to which the record should belong, or "". A plain apply does not take it out of its set. */

@@ -1,4 +1,6 @@
 package io.omnirelay.cli.ops.imports;
+import com.google.gson.JsonParser;
+import io.omnirelay.cli.output.UnifiedDiff;
 
 import com.google.protobuf.Message;
 import io.omnirelay.cli.output.Json;
@@ -38,6 +40,22 @@ public record Difference(
                 .filter(field -> !Objects.equals(oldValues.get(field), newValues.get(field)))
                 .map(field -> new Difference(field, oldValues.get(field), newValues.get(field)))
                 .toList();
+    }
+
+    /** Returns a unified diff if both values are texts and one has several lines, and otherwise "". */
+    public String lineDiff() {
+        String oldText = text(before);
+        String newText = text(after);
+        return oldText != null && newText != null && (oldText.contains("\n") || newText.contains("\n"))
+                ? UnifiedDiff.diff(field, oldText, field, newText)
+                : "";
+    }
+
+    private static @Nullable String text(@Nullable String json) {
+        if (json == null) {
+            return "";
+        }
+        return json.startsWith("\"") ? JsonParser.parseString(json).getAsString() : null;
     }
 
     private static Map<String, String> valuesByPath(Message record) {

@@ -1,11 +1,11 @@
 package io.omnirelay.cli.ops.imports;
+import io.meshkit.api.ErrorCode;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.ops.imports.WriteRules.Kept;
-import io.omnirelay.cli.ops.imports.WriteRules.Plan;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param failure the error if the outcome is FAILED, and otherwise null
  * @param differences the fields in which the registry's record and the file's differ; empty for a new record
  * @param kept the differences that an apply leaves, because the file does not own them
- *
  */
 public record ImportResult(
         RecordAdapter kind,
@@ -34,7 +33,7 @@ public record ImportResult(
         UNCHANGED,
         SKIPPED,
         FAILED,
-        /** A record that it depends on was rejected, or the registry became unavailable. */
+        /** Another record was refused, or the registry became unavailable. */
         NOT_TRIED,
         /** It was sent, but the import ended before the response came. */
         UNANSWERED;
@@ -50,17 +49,12 @@ public record ImportResult(
         }
     }
 
-    static ImportResult of(RecordAdapter kind, Message record, Outcome outcome) {
-        return new ImportResult(kind, RecordKinds.nameOf(record), outcome, null, List.of(), List.of());
+    static ImportResult failed(RecordAdapter kind, String name, ErrorDetail error) {
+        return new ImportResult(kind, name, Outcome.FAILED, error, List.of(), List.of());
     }
 
-    static ImportResult of(
-            RecordAdapter kind, Message record, Outcome outcome, List<Difference> differences, Plan plan) {
-        return new ImportResult(kind, RecordKinds.nameOf(record), outcome, null, differences, plan.kept());
-    }
-
-    static ImportResult failed(RecordAdapter kind, Message record, ErrorDetail error) {
-        return new ImportResult(kind, RecordKinds.nameOf(record), Outcome.FAILED, error, List.of(), List.of());
+    boolean hasCode(ErrorCode code) {
+        return failure != null && failure.getCode().equals(code.name());
     }
 
     /** Returns the singular name of the record's kind, such as "peer". */

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.imports;
+import java.util.function.Predicate;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
@@ -32,11 +33,12 @@ public final class ImportSummary {
         this.records = records;
     }
 
-    /** Counts a record. If it has been counted with an earlier outcome, the result replaces that. */
-    synchronized void add(ImportResult result, @Nullable Outcome earlierOutcome) {
-        if (earlierOutcome != null) {
-            counts.merge(earlierOutcome, -1, Integer::sum);
-        }
+    /** Takes back the count of a record whose later step has failed. */
+    synchronized void forget(Outcome outcome) {
+        counts.merge(outcome, -1, Integer::sum);
+    }
+
+    public synchronized void add(ImportResult result) {
         counts.merge(result.outcome(), 1, Integer::sum);
         if (result.failure() != null) {
             failures.add(result);
@@ -54,6 +56,10 @@ public final class ImportSummary {
 
     public synchronized int count(Outcome outcome) {
         return counts.getOrDefault(outcome, 0);
+    }
+
+    synchronized boolean hasFailed(Predicate<ImportResult> condition) {
+        return failures.stream().anyMatch(condition);
     }
 
     /** Returns the exit code of the first failure, or 0. */

@@ -1,4 +1,5 @@
 package io.omnirelay.cli.ops.imports;
+import io.meshkit.v1.ErrorDetail;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
@@ -26,24 +27,25 @@ final class LaterChanges {
 
     private LaterChanges() {}
 
-    /** Fails if the record is missing because someone has deleted it. */
-    static CompletableFuture<Void> requireNotDeleted(RecordClient client, RecordAdapter adapter, Message record) {
-        return client.history(adapter, record, 1).thenAccept(entries -> {
+    /** Returns an error if the record is missing because someone has deleted it. */
+    static CompletableFuture<Optional<ErrorDetail>> checkNotDeleted(RecordClient client, RecordAdapter adapter, Message record) {
+        return client.history(adapter, record, 1).thenApply(entries -> {
             for (AuditEntry entry : entries) {
                 if (isDecision(entry)
                         && changeOf(entry, adapter, record)
                                 .filter(change -> !change.hasAfter())
                                 .isPresent()) {
-                    throw undoesDecision("it was deleted", entry);
+                    return undoesDecision("it was deleted", entry);
                 }
             }
+            return Optional.empty();
         });
     }
 
-    /** Fails if one of the differences gives a field the value that someone has replaced. */
-    static CompletableFuture<Void> requireNotReverted(
+    /** Returns an error if one of the differences gives a field the value that someone has replaced. */
+    static CompletableFuture<Optional<ErrorDetail>> checkNotReverted(
             RecordClient client, RecordAdapter adapter, Message record, List<Difference> differences) {
-        return client.history(adapter, record, ENTRIES_MAX).thenAccept(entries -> {
+        return client.history(adapter, record, ENTRIES_MAX).thenApply(entries -> {
             Map<String, Difference> undecided = new HashMap<>();
             differences.forEach(difference -> undecided.put(difference.field(), difference));
             for (AuditEntry entry : entries) {
@@ -53,10 +55,11 @@ final class LaterChanges {
                         // Files have set the field since, and may take that back.
                         undecided.remove(past.field());
                     } else if (planned != null && Objects.equals(planned.after(), past.before())) {
-                        throw undoesDecision(past.field() + " was changed", entry);
+                        return undoesDecision(past.field() + " was changed", entry);
                     }
                 }
             }
+            return Optional.empty();
         });
     }
 
@@ -81,10 +84,10 @@ final class LaterChanges {
                 .findFirst();
     }
 
-    private static RegistryException undoesDecision(String change, AuditEntry entry) {
-        return RegistryException.precondition(
+    private static Optional<ErrorDetail> undoesDecision(String change, AuditEntry entry) {
+        return Optional.of(RegistryException.precondition(
                 "the file would undo a later decision: " + change + " by " + entry.getActor() + " at "
                         + Names.format(entry.getTime()) + "; update the file, or add --override operator",
-                "");
+                "").detail());
     }
 }

@@ -1,4 +1,6 @@
 package io.omnirelay.cli.ops.imports;
+import java.util.function.Supplier;
+import java.util.Objects;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
@@ -37,7 +39,6 @@ import java.util.stream.Collectors;
  * an overlapping run may have dropped their names while they did not exist yet.
  */
 public final class NamedSet {
-    private static final int IN_FLIGHT_MAX = 64;
     private static final int WRITE_ATTEMPTS_MAX = 5;
 
     private final RecordClient client;
@@ -50,8 +51,16 @@ public final class NamedSet {
     /** The names that the inventory lists and the files do not, in the order in which the kinds can be removed. */
     private final Map<RecordAdapter, List<String>> departedNames = new LinkedHashMap<>();
 
+    /** The names that leave the inventory, because their records are gone or belong to someone else. */
+    private final Map<RecordAdapter, List<String>> settledNames = new HashMap<>();
+
+    /** The number of records that had been written when the inventory was last written after them. */
+    private int confirmedCount;
+
+    private boolean hasStoppedPruning;
+
     /**
-     * Adds the records of the files to the set's inventory. Call it before they are applied.
+     * Reads the set's inventory.
      *
      * @param kinds the kinds that were read from the files; no others are pruned
      */
@@ -89,7 +98,7 @@ public final class NamedSet {
                     kind,
                     inventory.names(kind).stream()
                             .filter(name ->
-                                    !names.contains(name) && !foreignRecords.contains(new Reference(kind.kind(), name)))
+                                    !names.contains(name) && !foreignRecords.contains(new Reference(kind.kind(), name)) && !records.leavesOut(kind, name))
                             .toList());
             inventory.add(kind, names);
         }
@@ -103,19 +112,126 @@ public final class NamedSet {
                                 + " file.");
             });
         }
+    }
+
+    public List<String> namesToPrune(RecordAdapter kind) {
+        return apply.prune() ? departedNames.getOrDefault(kind, List.of()) : List.of();
+    }
+
+    private int departedCount() {
+        return departedNames.values().stream().mapToInt(List::size).sum();
+    }
+
+    /** Returns the removals of the records that have left the files, each before those that its record refers to. */
+    List<Change> removals(Function<RecordAdapter, StoredRecords> storedRecords) {
+        if (departedCount() > 0) {
+            notes.accept((departedCount() == 1 ? "1 record has" : departedCount() + " records have")
+                    + " left the files of the set " + apply.set()
+                    + (apply.prune() ? "" : "; diff --prune lists what apply --prune would remove"));
+        }
+        List<Change> removals = new ArrayList<>();
+        for (RecordAdapter kind : departedNames.keySet()) {
+            List<Change> remaining = new ArrayList<>();
+            for (String name : namesToPrune(kind)) {
+                StoredRecords stored = storedRecords.apply(kind);
+                if (isMember(kind, name, stored)) {
+                    remaining.add(new Change(kind, name, null, stored.get(name), null, List.of()));
+                } else {
+                    settle(kind, name);
+                }
+            }
+            while (!remaining.isEmpty()) {
+                Set<Reference> referenced =
+                        remaining.stream().flatMap(change -> change.oldReferences().stream()).collect(Collectors.toSet());
+                Map<Boolean, List<Change>> parts =
+                        remaining.stream().collect(Collectors.partitioningBy(change -> referenced.contains(change.reference())));
+                List<Change> free = Objects.requireNonNull(parts.get(false));
+                removals.addAll(free.isEmpty() ? remaining : free);
+                remaining = free.isEmpty() ? List.of() : Objects.requireNonNull(parts.get(true));
+            }
+        }
+        return removals;
+    }
+
+    private boolean isMember(RecordAdapter kind, String name, StoredRecords stored) {
+        Supplier<Message> record = stored.get(name);
+        String reason;
+        if (stored.isHidden(name)) {
+            reason = "it does not exist, or this credential may not read it; the set stops tracking it, so delete it by hand if it exists";
+        } else if (record == null) {
+            return false;
+        } else if (!FieldOwners.setOf(record.get()).equals(apply.set())) {
+            reason = "it does not have the set's label";
+        } else if (FieldOwners.ofRecord(record.get()) != Owner.FILE) {
+            reason = "a process has taken it over";
+        } else {
+            return true;
+        }
+        notes.accept(kind.noun() + " " + name + " is not pruned, because " + reason);
+        return false;
+    }
+
+    /** Lets the name leave the inventory at the end. */
+    public void settle(RecordAdapter kind, String name) {
+        settledNames.computeIfAbsent(kind, unused -> new ArrayList<>()).add(name);
+    }
+
+    /** Throws if the inventory could not be written for this plan. */
+    public void check(Plan plan) {
+        try {
+            if (!plan.isEmpty() || !settledNames.isEmpty() || inventory.hasChanged()) {
+                inventory.checkWrite();
+            }
+        } catch (RegistryException e) {
+            throw e.code() != ErrorCode.LIMIT_EXCEEDED || departedCount() == 0
+                    ? e
+                    : RegistryException.of(
+                            e.code(),
+                            e.detail().getMessage() + "; the " + departedCount()
+                                    + " old names count together with the new ones until their records are pruned",
+                            "Rename the records in several commits, each applied with --prune, or split them into several sets.");
+        }
+    }
+
+    /** Adds the records of the files to the inventory. Call it before they are written. */
+    public void begin() {
         inventory.save();
     }
 
-    /** Prunes the records that have left the files, or says why it does not. Call it after the files are applied. */
-    public void finish(ImportRun run, ImportSummary summary) {
+    /** Returns true if records may be removed now. */
+    boolean mayPrune(ImportSummary summary, Consumer<ImportResult> onResult) {
+        // A removal that has failed says nothing about the others, but another record may be a removed one's replacement.
+        if (!hasStoppedPruning && summary.hasFailed(result -> !namesToPrune(result.kind()).contains(result.name()))) {
+            notes.accept((summary.count(Outcome.REMOVED) == 0 ? "nothing is" : "nothing more is") + " pruned, because another record has failed");
+            hasStoppedPruning = true;
+        }
+        if (!hasStoppedPruning) {
+            useInventory(summary, onResult, inventory::requireUnchanged);
+        }
+        return !hasStoppedPruning;
+    }
+
+    /** Drops the names of the removed records from the inventory. */
+    public void finish(ImportSummary summary, Consumer<ImportResult> onResult) {
+        useInventory(summary, onResult, () -> {
+            if (!hasStoppedPruning) {
+                settledNames.forEach(inventory::remove);
+                inventory.save();
+            }
+        });
+    }
+
+    private void useInventory(ImportSummary summary, Consumer<ImportResult> onResult, Runnable action) {
         try {
-            if (!options.getDryRun() && summary.count(Outcome.CREATED) + summary.count(Outcome.CHANGED) > 0) {
+            int writtenCount = summary.count(Outcome.CREATED) + summary.count(Outcome.CHANGED);
+            if (writtenCount > confirmedCount) {
+                confirmedCount = writtenCount;
                 confirmMembers();
             }
-            pruneOrExplain(run, summary);
+            action.run();
         } catch (RegistryException e) {
-            Message document = RecordAdapters.CONFIG.recordNamed(inventory.documentName());
-            run.report(ImportResult.failed(RecordAdapters.CONFIG, document, e.detail()));
+            hasStoppedPruning = true;
+            onResult.accept(ImportResult.failed(RecordAdapters.CONFIG, inventory.documentName(), e.detail()));
         }
     }
 
@@ -138,134 +254,6 @@ public final class NamedSet {
         }
         if (conflict != null) {
             throw conflict;
-        }
-    }
-
-    private void pruneOrExplain(ImportRun run, ImportSummary summary) {
-        int departedCount = departedNames.values().stream().mapToInt(List::size).sum();
-        if (departedCount == 0) {
-            return;
-        }
-        String departed = (departedCount == 1 ? "1 record has" : departedCount + " records have")
-                + " left the files of the set " + apply.set();
-        if (!apply.prune()) {
-            notes.accept(departed + "; diff --prune lists what apply --prune would remove");
-        } else if (run.endedEarly() || summary.exitCode() != 0) {
-            // The record that failed may be the replacement of one that has left.
-            notes.accept(departed + ", but nothing is pruned unless all other records are applied");
-        } else {
-            notes.accept(departed);
-            prune(run, summary);
-        }
-    }
-
-    private void prune(ImportRun run, ImportSummary summary) {
-        inventory.requireUnchanged();
-        departedNames.forEach((kind, names) -> {
-            List<String> settledNames = new ArrayList<>();
-            List<Message> remaining = readMembers(kind, names, run, settledNames);
-            while (!remaining.isEmpty() && !run.endedEarly()) {
-                List<Message> next = unreferenced(kind, remaining);
-                remaining.removeAll(Set.copyOf(next));
-                remove(kind, next, run, summary, settledNames);
-            }
-            inventory.remove(kind, settledNames);
-        });
-        if (!options.getDryRun()) {
-            inventory.save();
-        }
-    }
-
-    /** Returns those of the named records that still belong to the set, and adds the other names to the settled ones. */
-    private List<Message> readMembers(RecordAdapter kind, List<String> names, ImportRun run, List<String> settled) {
-        List<Message> members = new ArrayList<>();
-        forEachCall(names, name -> client.get(kind, kind.recordNamed(name)), run, (name, call) -> {
-            try {
-                Message record = call.join();
-                if (!FieldOwners.setOf(record).equals(apply.set())) {
-                    noteNotPruned(kind, name, "it does not have the set's label");
-                } else if (FieldOwners.ofRecord(record) != Owner.FILE) {
-                    noteNotPruned(kind, name, "a process has taken it over");
-                } else {
-                    members.add(record);
-                    return;
-                }
-            } catch (CompletionException e) {
-                if (Importer.hasCode(ErrorCode.FORBIDDEN, e)) {
-                    // A limited credential is not told whether a record is missing or belongs to another team.
-                    noteNotPruned(
-                            kind,
-                            name,
-                            "it does not exist, or this credential may not read it; the set stops tracking it, so"
-                                    + " delete it by hand if it exists");
-                } else if (!Importer.hasCode(ErrorCode.NOT_FOUND, e)) {
-                    run.report(ImportResult.failed(kind, kind.recordNamed(name), Importer.detail(e)));
-                    return;
-                }
-            }
-            settled.add(name);
-        });
-        return members;
-    }
-
-    private void noteNotPruned(RecordAdapter kind, String name, String reason) {
-        notes.accept(kind.noun() + " " + name + " is not pruned, because " + reason);
-    }
-
-    /** Returns the records on which none of the others depends, or all of them if they form a cycle. */
-    private static List<Message> unreferenced(RecordAdapter kind, List<Message> records) {
-        Set<Reference> references = records.stream()
-                .flatMap(record -> kind.references(record).stream())
-                .collect(Collectors.toSet());
-        List<Message> unreferenced = records.stream()
-                .filter(record -> !references.contains(new Reference(kind.kind(), RecordKinds.nameOf(record))))
-                .toList();
-        return unreferenced.isEmpty() ? List.copyOf(records) : unreferenced;
-    }
-
-    private void remove(
-            RecordAdapter kind, List<Message> records, ImportRun run, ImportSummary summary, List<String> settled) {
-        // A dry run has not really changed or removed the records that refer to these, so the registry may object.
-        boolean expectsReferences = options.getDryRun()
-                && RecordAdapters.REFERENCED.contains(kind)
-                && summary.count(Outcome.CHANGED) + summary.count(Outcome.REMOVED) > 0;
-        forEachCall(records, record -> sendRemoval(kind, record), run, (record, call) -> {
-            try {
-                var unused = call.join();
-            } catch (CompletionException e) {
-                if (!Importer.hasCode(ErrorCode.NOT_FOUND, e)
-                        && !(expectsReferences && Importer.hasCode(ErrorCode.PRECONDITION_FAILED, e))) {
-                    run.report(ImportResult.failed(kind, record, Importer.detail(e)));
-                    return;
-                }
-            }
-            settled.add(RecordKinds.nameOf(record));
-            run.report(ImportResult.of(kind, record, Outcome.REMOVED));
-        });
-    }
-
-    /** Removes the record, unless it has changed since its label and owner were checked. */
-    private CompletableFuture<Message> sendRemoval(RecordAdapter kind, Message record) {
-        return client.send(
-                kind.deleteRequest(record),
-                options.toBuilder()
-                        .setRequestId(LaterChanges.REQUEST_ID_PREFIX + UUID.randomUUID())
-                        .setIfMatch(Etags.etagOf(RecordAdapter.meta(record)))
-                        .build());
-    }
-
-    /** Starts a call for each item, several at a time, and hands them over in order until the run ends. */
-    private static <T> void forEachCall(
-            List<T> items,
-            Function<T, CompletableFuture<Message>> start,
-            ImportRun run,
-            BiConsumer<T, CompletableFuture<Message>> onCall) {
-        for (int from = 0; from < items.size() && !run.endedEarly(); from += IN_FLIGHT_MAX) {
-            List<T> batch = items.subList(from, Math.min(items.size(), from + IN_FLIGHT_MAX));
-            List<CompletableFuture<Message>> calls = batch.stream().map(start).toList();
-            for (int i = 0; i < batch.size(); i++) {
-                onCall.accept(batch.get(i), calls.get(i));
-            }
         }
     }
 }

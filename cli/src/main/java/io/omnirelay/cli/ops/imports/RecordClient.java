@@ -1,4 +1,13 @@
 package io.omnirelay.cli.ops.imports;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.api.internal.ListResponses;
+import io.meshkit.v1.ReadInfo;
+import io.meshkit.v1.SimulateMutationsResponse;
+import io.meshkit.v1.SimulateMutationsRequest;
+import io.meshkit.v1.SimulatedMutation;
+import java.util.function.Consumer;
+import java.util.concurrent.CompletionException;
+import io.meshkit.v1.ErrorDetail;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -37,7 +46,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gets, lists and creates records of any importable kind, for import and export. It builds the request for the record's
+ * Reads and writes records of any importable kind, for import and export. It builds the request for the record's
  * kind, and finds the RPC by the request's type. Thread-safe.
  */
 public final class RecordClient {
@@ -107,13 +116,50 @@ public final class RecordClient {
                 .setDescending(true)
                 .build();
         return client.callAsync(AuditServiceGrpc.getListAuditMethod(), request, settings)
-                .thenApply(ListAuditResponse::getEntriesList);
+                .thenApply(ListAuditResponse::getEntriesList)
+                // The registry refuses to look up a name that no record can have, and will refuse that record too.
+                .exceptionallyCompose(failure -> detail(failure).getCode().equals(ErrorCode.INVALID_REQUEST.name())
+                        ? CompletableFuture.completedFuture(List.of())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Sends a mutation with these options. */
     CompletableFuture<Message> send(Message request, MutationOptions options) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("options");
         return call(request.toBuilder().setField(field, options).build());
+    }
+
+    static SimulatedMutation simulated(Message request) {
+        return SimulatedMutation.newBuilder().setRpc(Requests.rpcName(request)).setRequest(request.toByteString()).build();
+    }
+
+    /** Asks what the registry would refuse. */
+    SimulateMutationsResponse simulate(List<SimulatedMutation> mutations, Map<String, Long> addedRecords, MutationOptions options) {
+        return (SimulateMutationsResponse) await(call(SimulateMutationsRequest.newBuilder()
+                .addAllMutations(mutations)
+                .putAllAddedRecords(addedRecords)
+                .setReason(options.getReason())
+                .setChangeTicket(options.getChangeTicket())
+                .build()));
+    }
+
+    /** Waits for a call, and throws its {@link RegistryException}. */
+    static <T> T await(CompletableFuture<T> call) {
+        try {
+            return call.join();
+        } catch (CompletionException e) {
+            throw new RegistryException(detail(e));
+        }
+    }
+
+    static ErrorDetail detail(Throwable failure) {
+        Throwable cause = failure;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause instanceof RegistryException registryError
+                ? registryError.detail()
+                : RegistryException.detail(ErrorCode.INTERNAL, String.valueOf(cause), "").build();
     }
 
     private CompletableFuture<Message> call(Message request) {
@@ -149,6 +195,29 @@ public final class RecordClient {
     /** Returns true if the caller may list at least some records of the kind. */
     public static boolean mayList(CallerRights rights, RecordAdapter adapter) {
         return rights.mayCall(methodFor(adapter.listRequest()), adapter.kind());
+    }
+
+    /** Lists about this many records at most, and returns true if the registry has no others of the kind. */
+    boolean list(RecordAdapter adapter, long recordsMax, Consumer<Message> consumer) {
+        if (!mayList(rights.get(), adapter)) {
+            return false;
+        }
+        Message.Builder request = adapter.listRequest().toBuilder();
+        request.setField(request.getDescriptorForType().findFieldByName("page"), PAGE)
+                .setField(request.getDescriptorForType().findFieldByName("read"), VISIBLE_ONLY);
+        long count = 0;
+        boolean isLimited = false;
+        for (Message page : client.pages(methodFor(adapter.listRequest()), request.build(), settings)) {
+            if (count >= recordsMax) {
+                return false;
+            }
+            isLimited |= ((ReadInfo) page.getField(page.getDescriptorForType().findFieldByName("read_info"))).getLimited();
+            for (Object record : ListResponses.records(page)) {
+                consumer.accept((Message) record);
+                count++;
+            }
+        }
+        return !isLimited;
     }
 
     /** Lists the records of a kind that the caller may read, in order of name, fetching them page by page. */

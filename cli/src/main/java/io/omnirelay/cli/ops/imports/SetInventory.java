@@ -1,4 +1,7 @@
 package io.omnirelay.cli.ops.imports;
+import io.meshkit.v1.SimulateMutationsResponse;
+import java.util.Map;
+import java.util.List;
 
 import com.google.protobuf.ListValue;
 import com.google.protobuf.Message;
@@ -44,7 +47,7 @@ final class SetInventory {
         this.options = options;
         this.set = set;
         this.stored = read();
-        this.lists = stored.getDocument().toBuilder();
+        this.lists = stored.getDocument().toBuilder().removeFields(GENERATION);
     }
 
     String documentName() {
@@ -84,35 +87,47 @@ final class SetInventory {
 
     /** Writes the lists if they have changed. It fails if another apply has written them since they were read. */
     void save() {
-        if (!lists.build().equals(stored.getDocument())) {
+        if (hasChanged()) {
             write();
         }
     }
 
+    boolean hasChanged() {
+        return !lists.build().equals(stored.getDocument().toBuilder().removeFields(GENERATION).build());
+    }
+
     /** As {@link #save}, but also writes unchanged lists, so that an apply which has read them earlier cannot save. */
     void write() {
-        lists.putFields(
-                GENERATION,
-                Value.newBuilder()
-                        .setNumberValue((double) stored.getMeta().getVersion() + 1)
-                        .build());
-        ConfigDocument.Builder desired =
-                stored.toBuilder().setName(documentName()).setDocument(lists);
-        desired.getMetaBuilder().putLabels(FieldOwners.INVENTORY_LABEL, set);
-        Message request = Objects.requireNonNull(RecordAdapters.CONFIG.updateRequest(desired.build(), stored));
         MutationOptions.Builder conditional = stored.hasMeta()
                 ? options.toBuilder().setIfMatch(Etags.etagOf(stored.getMeta()))
                 : options.toBuilder().setIfNoneMatch("*");
         try {
-            Message response = await(client.send(request, conditional.build()));
-            if (!options.getDryRun()) {
-                stored = ((ConfigMutationResponse) response).getConfig();
-            }
+            stored = ((ConfigMutationResponse) RecordClient.await(client.send(writeRequest(), conditional.build()))).getConfig();
         } catch (RegistryException e) {
             throw e.code() == ErrorCode.REVISION_MISMATCH || e.code() == ErrorCode.ALREADY_EXISTS
                     ? changedConcurrently(set)
                     : inventoryFailed(documentName(), e);
         }
+    }
+
+    /** Throws if the registry would refuse {@link #write}. */
+    void checkWrite() {
+        try {
+            SimulateMutationsResponse response = client.simulate(List.of(RecordClient.simulated(writeRequest())), Map.of(), options);
+            if (response.containsRefusals(0)) {
+                throw new RegistryException(response.getRefusalsOrThrow(0));
+            }
+        } catch (RegistryException e) {
+            throw inventoryFailed(documentName(), e);
+        }
+    }
+
+    private Message writeRequest() {
+        Struct.Builder document = lists.clone()
+                .putFields(GENERATION, Value.newBuilder().setNumberValue((double) stored.getMeta().getVersion() + 1).build());
+        ConfigDocument.Builder desired = stored.toBuilder().setName(documentName()).setDocument(document);
+        desired.getMetaBuilder().putLabels(FieldOwners.INVENTORY_LABEL, set);
+        return Objects.requireNonNull(RecordAdapters.CONFIG.updateRequest(desired.build(), stored));
     }
 
     /** Throws if another apply has written the inventory since this one read or wrote it. */
@@ -126,7 +141,7 @@ final class SetInventory {
         ConfigDocument document;
         try {
             document = (ConfigDocument)
-                    await(client.get(RecordAdapters.CONFIG, RecordAdapters.CONFIG.recordNamed(documentName())));
+                    RecordClient.await(client.get(RecordAdapters.CONFIG, RecordAdapters.CONFIG.recordNamed(documentName())));
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.NOT_FOUND) {
                 return ConfigDocument.getDefaultInstance();
@@ -144,13 +159,6 @@ final class SetInventory {
         return document;
     }
 
-    private static Message await(CompletableFuture<Message> call) {
-        try {
-            return call.join();
-        } catch (CompletionException e) {
-            throw new RegistryException(Importer.detail(e));
-        }
-    }
 
     private static RegistryException changedConcurrently(String set) {
         return RegistryException.of(

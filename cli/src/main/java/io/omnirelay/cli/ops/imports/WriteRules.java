@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides which parts of a file's record the {@link Importer} writes. This class writes all of them, as
+ * Decides which parts of a file's record the {@link Planner} writes. This class writes all of them, as
  * {@code mesh import} does. Thread-safe.
  */
 public sealed class WriteRules permits ApplyRules {
@@ -19,10 +19,9 @@ public sealed class WriteRules permits ApplyRules {
      *
      * @param desired the record to store, without server-managed fields
      * @param kept the differences from the file that remain
-     *
      * @param isForeign true if the record as a whole does not belong to the files
      */
-    record Plan(Message desired, List<Kept> kept, boolean isForeign) {}
+    record Target(Message desired, List<Kept> kept, boolean isForeign) {}
 
     /** A difference that is not applied, because the field has another owner than the file. */
     public record Kept(Owner owner, Difference difference) {}
@@ -41,10 +40,6 @@ public sealed class WriteRules permits ApplyRules {
         return false;
     }
 
-    /** Returns true if the records are applied as a named set. */
-    boolean hasSet() {
-        return false;
-    }
 
     /** Returns true if a record that someone has deleted is refused. An import exists to add records, but not rights. */
     boolean keepsDeleted(RecordAdapter adapter) {
@@ -70,8 +65,8 @@ public sealed class WriteRules permits ApplyRules {
         return record;
     }
 
-    Plan plan(RecordAdapter adapter, Message record, Message storedRecord) {
-        Message desired = adapter.normalized(record, adapter.withoutServerFields(storedRecord), autoBalancedNamespaces);
-        return new Plan(desired, List.of(), false);
+    /** @param current the stored record without server-managed fields */
+    Target target(RecordAdapter adapter, Message record, Message storedRecord, Message current) {
+        return new Target(adapter.normalized(record, current, autoBalancedNamespaces), List.of(), false);
     }
 }

@@ -6,12 +6,12 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Shard;
 import org.junit.jupiter.api.Test;
 
-class ImportRunTest {
+class InFlightTest {
     @Test
-    void inFlightLimit_fallsAsRecordsGrow() {
-        assertThat(ImportRun.inFlightLimit(shardOf(1_000), 256)).isEqualTo(256);
-        assertThat(ImportRun.inFlightLimit(shardOf(500_000), 256)).isEqualTo(4);
-        assertThat(ImportRun.inFlightLimit(shardOf(3_000_000), 256)).isOne();
+    void limit_fallsAsRecordsGrow() {
+        assertThat(InFlight.limit(shardOf(1_000), 256)).isEqualTo(256);
+        assertThat(InFlight.limit(shardOf(500_000), 256)).isEqualTo(4);
+        assertThat(InFlight.limit(shardOf(3_000_000), 256)).isOne();
     }
 
     private static Shard shardOf(int bytes) {

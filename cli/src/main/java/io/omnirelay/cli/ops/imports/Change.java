@@ -1,0 +1,109 @@
+package io.omnirelay.cli.ops.imports;
+import io.meshkit.domain.rpc.Requests;
+import io.omnirelay.cli.ops.imports.WriteRules.Kept;
+import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.adapters.Reference;
+import java.util.function.Supplier;
+import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import com.google.protobuf.Message;
+import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import java.util.List;
+
+/**
+ * The creation, update or removal of one record.
+ *
+ * @param file the record in the files; null for a removal
+ * @param stored the record in the registry; null for a creation
+ * @param desired what the record should become; null for a removal
+ */
+record Change(
+        RecordAdapter kind,
+        String name,
+        @Nullable Supplier<Message> file,
+        @Nullable Supplier<Message> stored,
+        @Nullable Supplier<Message> desired,
+        List<Kept> kept) {
+
+    enum Phase {
+        WRITE,
+        /** Takes the record out of service, which must wait until the records that belong to it exist. */
+        SET_STATE,
+        REMOVE
+    }
+
+    /**
+     * The requests of a change that are sent together.
+     *
+     * @param round how often the step was moved behind the others, because it needs one of them
+     */
+    record Step(Change change, Phase phase, int round) {
+        List<Message> requests() {
+            return change.requests(phase);
+        }
+
+        /** Steps are sent at the same time only with others of their group. */
+        boolean isInGroupOf(Step other) {
+            return change.kind == other.change.kind && phase == other.phase && round == other.round;
+        }
+    }
+
+    Reference reference() {
+        return new Reference(kind.kind(), name);
+    }
+
+    Outcome outcome() {
+        return stored == null ? Outcome.CREATED : desired == null ? Outcome.REMOVED : Outcome.CHANGED;
+    }
+
+    Stream<Step> steps() {
+        List<Phase> phases = desired == null
+                ? List.of(Phase.REMOVE)
+                : requests(Phase.SET_STATE).isEmpty() ? List.of(Phase.WRITE) : List.of(Phase.WRITE, Phase.SET_STATE);
+        return phases.stream().map(phase -> new Step(this, phase, 0));
+    }
+
+    private List<Message> requests(Phase phase) {
+        if (desired == null) {
+            return List.of(kind.deleteRequest(kind.recordNamed(name)));
+        }
+        Message target = desired.get();
+        if (stored == null) {
+            // Most requests that create a record would silently overwrite one.
+            return phase == Phase.WRITE
+                    ? List.of(Requests.withOptions(
+                            kind.createRequest(target), MutationOptions.newBuilder().setIfNoneMatch("*").build()))
+                    : kind.stateChangesAfterCreation(target);
+        }
+        Message current = kind.withoutServerFields(stored.get());
+        return phase == Phase.WRITE
+                ? Stream.concat(Stream.ofNullable(kind.updateRequest(target, current)), kind.earlyStateChanges(target, current).stream())
+                        .toList()
+                : kind.lateStateChanges(target, current);
+    }
+
+    /** Returns the records that this one refers to after the change. */
+    List<Reference> newReferences() {
+        return desired == null ? List.of() : kind.references(desired.get());
+    }
+
+    List<Reference> oldReferences() {
+        return stored == null ? List.of() : kind.references(stored.get());
+    }
+
+    List<Difference> differences() {
+        return stored == null || desired == null
+                ? List.of()
+                : Difference.between(kind.withoutServerFields(stored.get()), desired.get());
+    }
+
+    ImportResult result(Outcome outcome) {
+        return new ImportResult(kind, name, outcome, null, outcome == Outcome.CHANGED ? differences() : List.of(), kept);
+    }
+
+    ImportResult failed(ErrorDetail error) {
+        return ImportResult.failed(kind, name, error);
+    }
+}

@@ -1,0 +1,214 @@
+package io.omnirelay.cli.ops.imports;
+import io.meshkit.domain.rpc.Requests;
+import io.omnirelay.cli.ops.imports.Change.Phase;
+import io.omnirelay.cli.ops.imports.Change.Step;
+import java.util.Optional;
+import java.util.HexFormat;
+import java.security.MessageDigest;
+import io.omnirelay.transport.internal.DeterministicBytes;
+import io.omnirelay.internal.secrets.Sha256;
+import io.meshkit.domain.kernel.Etags;
+import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.EnumSet;
+import java.util.HashSet;
+import io.omnirelay.cli.adapters.Reference;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.Set;
+import io.meshkit.v1.MutationOptions;
+import java.util.Objects;
+import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.ErrorCode;
+import com.google.protobuf.Message;
+import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.adapters.RecordAdapters;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+
+/**
+ * Carries out a {@link Plan}, with several steps in flight at once. It skips records whose dependencies have failed, and
+ * stops when the registry is unavailable. Not thread-safe, except for {@link #stop}.
+ *
+ * <p>Each request id is derived from the import id and the request. An interrupted run can therefore be repeated with
+ * the same id, and applies each change at most once.
+ */
+public final class PlanRun {
+    /** Errors that stop the run, because the call was already retried for its whole timeout. */
+    private static final Set<ErrorCode> UNAVAILABLE_CODES = EnumSet.of(
+            ErrorCode.NO_LEADER, ErrorCode.NO_QUORUM, ErrorCode.LEADERSHIP_LOST, ErrorCode.DEADLINE_EXCEEDED);
+
+    private static final Set<ErrorCode> CONFLICT_CODES = EnumSet.of(ErrorCode.REVISION_MISMATCH, ErrorCode.ALREADY_EXISTS);
+
+    /** The number of attempts to update a record that is changed concurrently. */
+    private static final int ATTEMPTS_MAX = 5;
+
+    private final RecordClient client;
+    private final Planner planner;
+    private final MutationOptions options;
+    private final String importId;
+    private final int concurrency;
+    private final ImportSummary summary;
+    private final Consumer<ImportResult> onResult;
+    private final CompletableFuture<Void> stopSignal = new CompletableFuture<>();
+
+    /** The records whose remaining steps, and whose dependent records, are not sent. */
+    private final Set<Reference> failed = new HashSet<>();
+
+    /** The records that were decided again, and have then got their state at once. */
+    private final Set<Reference> finished = ConcurrentHashMap.newKeySet();
+
+    private boolean isUnavailable;
+
+    /** @param onResult receives each record's result, on the thread that runs the plan */
+    public PlanRun(
+            RecordClient client,
+            Planner planner,
+            MutationOptions options,
+            String importId,
+            int concurrency,
+            ImportSummary summary,
+            Consumer<ImportResult> onResult) {
+        this.client = client;
+        this.planner = planner;
+        this.options = options;
+        this.importId = importId;
+        this.concurrency = concurrency;
+        this.summary = summary;
+        this.onResult = onResult;
+    }
+
+    /** @param set null unless the records are applied as a named set */
+    public void run(Plan plan, @Nullable NamedSet set) {
+        List<Step> steps = plan.steps();
+        for (int from = 0, to; from < steps.size() && !endedEarly(); from = to) {
+            Step first = steps.get(from);
+            for (to = from + 1; to < steps.size() && steps.get(to).isInGroupOf(first); to++) {}
+            if (first.phase() != Phase.REMOVE || Objects.requireNonNull(set).mayPrune(summary, onResult)) {
+                runGroup(steps.subList(from, to));
+            }
+        }
+    }
+
+    private void runGroup(List<Step> group) {
+        // Clusters may depend on one another.
+        boolean isConcurrent = group.size() > 1 && concurrency > 1 && group.getFirst().change().kind() != RecordAdapters.CLUSTER;
+        List<Step> overtaken = new ArrayList<>();
+        send(group, isConcurrent ? concurrency : 1, "", isConcurrent ? overtaken : null);
+        send(overtaken, 1, "-again", null);
+    }
+
+    /** @param refused if set, receives the steps that may have failed only because they arrived out of order */
+    private void send(List<Step> steps, int limit, String idSuffix, @Nullable List<Step> refused) {
+        InFlight calls = new InFlight();
+        for (Step step : steps) {
+            Change change = step.change();
+            if (step.phase() == Phase.SET_STATE && (failed.contains(change.reference()) || finished.contains(change.reference()))) {
+                continue;
+            }
+            List<Message> requests = step.requests();
+            calls.awaitFewerThan(requests.isEmpty() ? limit : InFlight.limit(requests.getFirst(), limit));
+            if (endedEarly()) {
+                break;
+            }
+            if (!failed.isEmpty() && change.newReferences().stream().anyMatch(failed::contains)) {
+                report(step, change.result(Outcome.NOT_TRIED));
+                continue;
+            }
+            calls.add(send(step, requests, idSuffix, 1), call -> {
+                ImportResult result = await(change, call);
+                if (refused != null && (result.hasCode(ErrorCode.PRECONDITION_FAILED) || result.hasCode(ErrorCode.LIMIT_EXCEEDED))) {
+                    refused.add(step);
+                } else {
+                    report(step, result);
+                }
+            });
+        }
+        calls.awaitAll();
+    }
+
+    /** The future has the result if that differs from the plan's. */
+    private CompletableFuture<Optional<ImportResult>> send(Step step, List<Message> requests, String idSuffix, int attempt) {
+        Change change = step.change();
+        Supplier<Message> stored = change.stored();
+        boolean isConditional = step.phase() == Phase.REMOVE || (step.phase() == Phase.WRITE && planner.updatesConditionally());
+        String etag = stored != null && isConditional ? Etags.etagOf(RecordAdapter.meta(stored.get())) : "";
+        CompletableFuture<?> chain = CompletableFuture.completedFuture(null);
+        for (Message request : requests) {
+            MutationOptions requestOptions = optionsOf(request, etag, idSuffix);
+            chain = chain.thenCompose(previous -> client.send(request, requestOptions));
+            // The first request changes the etag.
+            etag = "";
+        }
+        Supplier<Message> file = change.file();
+        return chain.thenApply(last -> Optional.<ImportResult>empty()).exceptionallyCompose(failure -> {
+            ErrorCode code = ErrorCode.ofName(RecordClient.detail(failure).getCode());
+            if (file == null && code == ErrorCode.NOT_FOUND) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            return file != null && step.phase() == Phase.WRITE && CONFLICT_CODES.contains(code) && attempt < ATTEMPTS_MAX
+                    ? planner.decideAgain(change.kind(), file.get()).thenCompose(decision -> sendAgain(change, decision, idSuffix, attempt + 1))
+                    : CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private CompletableFuture<Optional<ImportResult>> sendAgain(Change planned, Planner.Decision decision, String idSuffix, int attempt) {
+        finished.add(planned.reference());
+        Change change = decision.change();
+        if (change == null) {
+            return CompletableFuture.completedFuture(Optional.ofNullable(decision.result()));
+        }
+        return send(new Step(change, Phase.WRITE, 0), change.steps().flatMap(step -> step.requests().stream()).toList(), idSuffix, attempt)
+                .thenApply(result -> result.or(() -> Optional.of(change.result(change.outcome()))));
+    }
+
+    private MutationOptions optionsOf(Message request, String etag, String idSuffix) {
+        MessageDigest digest = Sha256.newDigest();
+        // The registry rejects a request id that is reused with another precondition.
+        for (String part : List.of(importId, request.getDescriptorForType().getFullName(), etag)) {
+            digest.update(part.getBytes(StandardCharsets.UTF_8));
+            digest.update((byte) 0);
+        }
+        digest.update(DeterministicBytes.of(request));
+        return options.toBuilder()
+                .mergeFrom(Requests.options(request))
+                .setIfMatch(etag)
+                .setRequestId(LaterChanges.REQUEST_ID_PREFIX + HexFormat.of().formatHex(digest.digest(), 0, 16) + idSuffix)
+                .build();
+    }
+
+    private ImportResult await(Change change, CompletableFuture<Optional<ImportResult>> call) {
+        var unused = CompletableFuture.anyOf(call.exceptionally(failure -> Optional.empty()), stopSignal).join();
+        try {
+            return call.isDone() ? RecordClient.await(call).orElseGet(() -> change.result(change.outcome())) : change.result(Outcome.UNANSWERED);
+        } catch (RegistryException e) {
+            return change.failed(e.detail());
+        }
+    }
+
+    private void report(Step step, ImportResult result) {
+        isUnavailable |= UNAVAILABLE_CODES.stream().anyMatch(result::hasCode);
+        if (result.outcome() == Outcome.FAILED || result.outcome() == Outcome.NOT_TRIED) {
+            failed.add(step.change().reference());
+        }
+        if (step.phase() != Phase.SET_STATE) {
+            onResult.accept(result);
+        } else if (result.outcome() == Outcome.FAILED) {
+            summary.forget(step.change().outcome());
+            onResult.accept(result);
+        }
+    }
+
+    /** Stops the run; results that are already known are still reported. May be called from any thread. */
+    public void stop() {
+        stopSignal.complete(null);
+    }
+
+    /** Returns true if the run was stopped or the registry became unavailable. */
+    public boolean endedEarly() {
+        return isUnavailable || stopSignal.isDone();
+    }
+}

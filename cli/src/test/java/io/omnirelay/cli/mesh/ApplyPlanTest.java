@@ -1,0 +1,137 @@
+package io.omnirelay.cli.mesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.SimulateMutationsRequest;
+import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.FakeRegistry;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The plan that diff prints and apply carries out. */
+class ApplyPlanTest extends ApplyFixture {
+    private static final String SET = " --set a --prune";
+
+    private static String list(String key, String format, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "  - {" + format.replace("#", Integer.toString(i)) + "}\n")
+                .collect(Collectors.joining("", key + ":\n", ""));
+    }
+
+    private static String shards(String prefix, int count) {
+        return list("shards", "namespace: n, shardId: " + prefix + "#", count);
+    }
+
+    /** Returns what both commands have printed. */
+    private String diffAndApply(String records) {
+        Cli.Result diff = piped("diff" + SET, records);
+        assertThat(diff.exitCode()).as(diff.toString()).isOne();
+        Cli.Result apply = piped("apply" + SET, records);
+        assertThat(apply.exitCode()).as(apply.toString()).isZero();
+        String changes = diff.out().substring(0, diff.out().indexOf("would be: "));
+        assertThat(apply.out()).startsWith(changes);
+        assertThat(piped("diff" + SET, records).exitCode()).isZero();
+        return changes;
+    }
+
+    private Cli.Result refused(String command, String records, ErrorCode code) {
+        long revision = registry.revision();
+        Cli.Result result = piped(command, records);
+        assertThat(result.exitCode()).as(result.toString()).isEqualTo(code.exitCode());
+        assertThat(registry.revision()).isEqualTo(revision);
+        return result;
+    }
+
+    @Test
+    void removalThatTheRegistryRefuses_stopsTheWholeCommit() {
+        diffAndApply("clusters: [{id: old, region: r, owners: [o], state: active}]\nconfig: [{name: c}]");
+        String next = "config: [{name: c, document: {rps: 2}}]";
+
+        assertThat(refused("diff" + SET, next, ErrorCode.PRECONDITION_FAILED).out()).contains("failed: cluster old");
+        assertThat(refused("apply" + SET, next, ErrorCode.PRECONDITION_FAILED).err()).contains("Nothing was applied");
+    }
+
+    @Test
+    void changesThatNeedALaterKind_waitForIt() {
+        diffAndApply(shards("s", 1) + "quotas: [{namespace: n, shardsMax: 1}]");
+        assertThat(diffAndApply(shards("s", 2) + "quotas: [{namespace: n, shardsMax: 2}]"))
+                .containsSubsequence("~ quota n", "+ shard n/s1");
+        String policy = "\npolicies: [{id: p, verbs: [UpsertShard], requiredApprovals: 1}]";
+        assertThat(diffAndApply(shards("t", 2) + "quotas: [{namespace: n, shardsMax: 2}]" + policy))
+                .containsSubsequence("- shard n/s1", "+ shard n/t0");
+    }
+
+    @Test
+    void changeThatAPolicyForbids_isRefusedByDiff_unlessTheCommitRemovesThePolicy() {
+        String policy = "policies: [{id: p, verbs: [UpsertShard], requiredApprovals: 1}]";
+        diffAndApply(shards("s", 1) + policy);
+        refused("diff" + SET, shards("s", 2) + policy, ErrorCode.FORBIDDEN);
+        assertThat(diffAndApply(shards("s", 2))).containsSubsequence("- policy p", "+ shard n/s1");
+    }
+
+    @Test
+    void planThatIsSimulatedInParts_knowsItsEarlierSteps() {
+        registry.server().on("SimulateMutations", request -> {
+            if (((SimulateMutationsRequest) request).getMutationsCount() > 12) {
+                throw RegistryException.of(ErrorCode.LIMIT_EXCEEDED, "too large", "");
+            }
+            return registry.answer(request);
+        });
+        diffAndApply("clusters: [{id: c, region: r, owners: [o]}]\n"
+                + list("peers", "id: p#, clusterId: c", 10)
+                + list("shards", "namespace: n, shardId: s#, ownerNodeId: p#", 10));
+        assertThat(diffAndApply("clusters: [{id: c, region: r, owners: [o]}]").lines()).hasSize(20);
+    }
+
+    @Test
+    void unchangedRecords_areListed_andNotWritten() {
+        String records = shards("s", 600);
+        piped("import", records);
+        int earlierCalls = registry.server().calls().size();
+
+        assertThat(piped("apply", records).out()).contains("600 unchanged");
+        List<FakeRegistry.Call> calls = registry.server().calls();
+        assertThat(calls.subList(earlierCalls, calls.size()))
+                .hasSizeLessThan(6)
+                .allMatch(call -> call.method().startsWith("List"));
+    }
+
+    @Test
+    void moreRecordsThanTheLimit_areRefusedBeforeAnyIsCreated() {
+        assertThat(refused("import", list("config", "name: c#", 10_001), ErrorCode.LIMIT_EXCEEDED).err())
+                .contains("no room for 10001 more", "10000");
+    }
+
+    @Test
+    void renameThatOverfillsTheInventory_saysThatOldNamesCount() {
+        String name = "x".repeat(120);
+        diffAndApply(shards("s" + name, 2_200));
+        assertThat(refused("diff" + SET, shards("t" + name, 2_200), ErrorCode.LIMIT_EXCEEDED).err())
+                .contains("the 2200 old names count together with the new ones");
+    }
+
+    @Test
+    void changedText_isShownLineByLine() {
+        String text = IntStream.range(0, 60).mapToObj(i -> "k" + i + ": 1\\n").collect(Collectors.joining());
+        String document = "config: [{name: c, text: {content: \"" + text + "\"}}]";
+        diffAndApply(document);
+
+        assertThat(diffAndApply(document.replace("k37: 1", "k37: 9"))).isEqualTo("""
+                ~ config c
+                    ~ text.content:
+                      @@ -35,7 +35,7 @@
+                       k34: 1
+                       k35: 1
+                       k36: 1
+                      -k37: 1
+                      +k37: 9
+                       k38: 1
+                       k39: 1
+                       k40: 1
+                """);
+    }
+}
