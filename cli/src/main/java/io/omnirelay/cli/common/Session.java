@@ -317,6 +317,7 @@ public final class Session implements AutoCloseable {
 
     /** Calls an RPC, with the consistency of {@code --consistency} if the request has read options. */
     public <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request) {
+        OversizedMessages.check(request);
         return client().call(method, withReadOptions(request), settings);
     }
 

@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
+import io.omnirelay.cli.common.OversizedMessages;
 import io.omnirelay.cli.input.InputErrors;
 import io.omnirelay.cli.input.StructReader;
 import io.omnirelay.cli.output.Json;
@@ -73,6 +74,9 @@ public final class ConfigContent {
                 .setFormatValue(
                         Names.parse(ConfigFormat.getDescriptor(), format).getNumber())
                 .setContent(text);
+        OversizedMessages.problemOfRecord(config.build()).ifPresent(problem -> {
+            throw OversizedMessages.refusal(file + ": " + problem);
+        });
         ConfigValues.checkSyntax(file, config.getText());
         return config.build();
     }
