@@ -151,8 +151,9 @@ public class RecordAdapter {
      */
     public Message withoutServerFields(Message message) {
         Message.Builder builder = message.toBuilder();
+        Set<String> outputOnly = outputOnlyFields();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (outputOnlyFields().contains(field.getName())) {
+            if (outputOnly.contains(field.getName())) {
                 builder.clearField(field);
             }
         }

@@ -4,12 +4,16 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.MalformedJsonException;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.omnirelay.cli.input.InputErrors;
 import io.omnirelay.cli.input.TextFile;
-import io.omnirelay.transport.internal.formats.JsonTrees;
+import io.omnirelay.transport.internal.formats.JsonItemReader;
+import io.omnirelay.transport.internal.formats.LimitingReader.TooLargeException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
@@ -74,10 +78,10 @@ final class ConsulServices {
                         "Import the services from the running Consul agent instead: curl"
                                 + " localhost:8500/v1/agent/services | omnirelay mesh import -");
             }
-            if (!CONSUL_JSON_START.matcher(headText).find() || !services.add(JsonTrees.parseLenient(fullReader))) {
+            if (!CONSUL_JSON_START.matcher(headText).find() || !services.read(new JsonItemReader(fullReader))) {
                 return Optional.empty();
             }
-        } catch (JsonParseException e) {
+        } catch (JsonParseException | MalformedJsonException | EOFException e) {
             if (e.getCause() instanceof CharacterCodingException codingError) {
                 throw file.readError(codingError);
             }
@@ -106,12 +110,69 @@ final class ConsulServices {
         return Optional.of(services.peers);
     }
 
-    /** Adds the services in a JSON tree, and returns false if the tree is in none of Consul's formats. */
-    private boolean add(JsonElement root) {
-        if (root instanceof JsonArray entries) {
-            return !entries.isEmpty() && entries.asList().stream().allMatch(this::addCatalogEntry);
+    /** Adds the services one at a time, and returns false if the JSON is in none of Consul's formats. */
+    private boolean read(JsonItemReader json) throws IOException {
+        boolean isConsul;
+        if (json.peek() == JsonToken.BEGIN_ARRAY) {
+            json.beginArray();
+            isConsul = json.hasNext();
+            while (isConsul && json.hasNext()) {
+                isConsul = addCatalogEntry(json.nextItem());
+            }
+            if (isConsul) {
+                json.endArray();
+            }
+        } else {
+            try {
+                isConsul = readObject(json);
+            } catch (TooLargeException e) {
+                // It may be a mesh file whose long lists come before its apiVersion. If not, that reader refuses it
+                // too.
+                return false;
+            }
         }
-        JsonObject object = root.getAsJsonObject();
+        if (isConsul) {
+            json.endDocument();
+        }
+        return isConsul;
+    }
+
+    /** Streams a list of service definitions or the agent's map of services by id. */
+    private boolean readObject(JsonItemReader json) throws IOException {
+        JsonObject rest = new JsonObject();
+        JsonObject none = new JsonObject();
+        boolean hasList = false;
+        boolean hasMap = false;
+        json.beginObject();
+        while (json.hasNext()) {
+            String name = json.nextName();
+            if (name.matches("(?i)services?") && json.peek() == JsonToken.BEGIN_ARRAY) {
+                json.beginArray();
+                while (json.hasNext()) {
+                    hasList = true;
+                    add(json.nextItem().getAsJsonObject(), "", none, none);
+                }
+                json.endArray();
+                continue;
+            }
+            JsonElement value = json.nextValue();
+            if (rest.isEmpty()
+                    && !name.matches("(?i)services?")
+                    && value instanceof JsonObject service
+                    && service.has("Service")) {
+                hasMap = true;
+                add(service, "", none, none);
+                json.endItem();
+            } else {
+                rest.add(name, value);
+            }
+        }
+        json.endObject();
+        return !rest.has("apiVersion") && (add(rest) || hasList || (hasMap && rest.isEmpty()));
+    }
+
+    /** Adds the services in an object, and returns false if it is in none of Consul's formats. */
+    private boolean add(JsonObject object) {
         List<JsonElement> services = new ArrayList<>();
         for (String name : List.of("service", "services")) {
             JsonElement fieldValue = field(object, name);
@@ -130,7 +191,7 @@ final class ConsulServices {
                 return false;
             }
         }
-        if (services.isEmpty() || object.has("apiVersion")) {
+        if (services.isEmpty()) {
             return false;
         }
         services.forEach(service -> add(service.getAsJsonObject(), "", new JsonObject(), object));

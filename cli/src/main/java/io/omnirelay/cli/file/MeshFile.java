@@ -45,17 +45,21 @@ public final class MeshFile {
         void record(RecordAdapter kind, Message record, Node recordNode, String path);
     }
 
-    /** Passes each record of the given kinds to the visitor, without the fields that only the registry writes. Returns true if the file is marked as a limited export. */
-    static boolean read(TextFile text, Faults errors, List<RecordAdapter> kinds, Visitor visitor) {
+    /**
+     * Passes each record to the visitor, without the fields that only the registry writes. Returns true if the file is
+     * marked as a limited export.
+     */
+    static boolean read(TextFile text, Faults errors, Visitor visitor) {
         AtomicBoolean isLimited = new AtomicBoolean();
         Map<String, Integer> itemCounts = new HashMap<>();
+        MessageReader reader = new MessageReader(errors);
         BiConsumer<String, Node> itemHandler = (list, node) -> {
             RecordAdapter kind = RecordAdapters.findByListName(list);
             int index = itemCounts.merge(list, 1, Integer::sum) - 1;
-            if (kind != null && kinds.contains(kind)) {
+            if (kind != null) {
                 String path = list + "[" + index + "]";
                 Message.Builder builder = kind.prototype().newBuilderForType();
-                new MessageReader(errors).read(node, path, builder);
+                reader.read(node, path, builder);
                 visitor.record(kind, kind.withoutServerFields(builder.build()), node, path);
             }
         };

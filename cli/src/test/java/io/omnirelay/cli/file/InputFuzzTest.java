@@ -27,10 +27,11 @@ public final class InputFuzzTest extends FuzzTargets {
 
     private static FuzzTarget export(String source) {
         return FuzzTarget.ofBytes(source + "-export", bytes -> {
-                    KeyValueExport export =
-                            new KeyValueExport("-", "", note -> {}).read(source, new ByteArrayInputStream(bytes));
-                    export.documents(true);
-                    export.document("all", true);
+                    try (KeyValueExport export =
+                            new KeyValueExport("-", "", note -> {}).read(source, new ByteArrayInputStream(bytes))) {
+                        export.documents(true).forEach((kind, record) -> true);
+                        export.document("all", true);
+                    }
                 })
                 .rejectsWith(RegistryException.class);
     }

@@ -1,6 +1,8 @@
 package io.omnirelay.cli.input;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.FieldMask;
@@ -19,8 +21,10 @@ import java.math.BigDecimal;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -41,6 +45,11 @@ public final class MessageReader {
 
     /** Collects the errors with their positions in the file, so that all can be reported together. */
     private final Faults faults;
+
+    /** A long file repeats the same few names, and finding one is slow. */
+    private final Map<EnumText, EnumValueDescriptor> enumValues = new HashMap<>();
+
+    private record EnumText(EnumDescriptor type, String text) {}
 
     public MessageReader(Faults faults) {
         this.faults = faults;
@@ -169,7 +178,9 @@ public final class MessageReader {
                 case DOUBLE -> Double.valueOf(text);
                 case FLOAT -> Float.valueOf(text);
                 case BOOLEAN -> parseBoolean(scalar);
-                case ENUM -> Names.parse(field.getEnumType(), text);
+                case ENUM ->
+                    enumValues.computeIfAbsent(
+                            new EnumText(field.getEnumType(), text), key -> Names.parse(key.type(), key.text()));
                 case BYTE_STRING -> ByteString.copyFrom(Base64.getDecoder().decode(text));
                 case MESSAGE -> throw new IllegalStateException(path);
             };

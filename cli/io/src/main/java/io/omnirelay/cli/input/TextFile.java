@@ -5,16 +5,19 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.internal.files.TemporaryFile;
 import io.omnirelay.transport.internal.TextFiles;
+import io.omnirelay.transport.internal.formats.LimitingReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * A command's input file, which can be read repeatedly from its beginning. Input from standard input or a pipe is
@@ -76,15 +79,26 @@ public final class TextFile implements AutoCloseable {
 
     /** Returns true if the file is truncated: it begins with {@code firstLine} but lacks {@code lastLine}. */
     public boolean isTruncated(String firstLine, String lastLine) {
-        try (BufferedReader lines = new BufferedReader(reader())) {
+        try (Reader text = reader();
+                Reader whole = reader()) {
+            char[] head = new char[firstLine.length()];
+            if (text.read(head) < head.length || !firstLine.contentEquals(CharBuffer.wrap(head))) {
+                return false;
+            }
+            // A line must fit into memory before it is read.
+            LimitingReader.checkLines(whole);
+            BufferedReader lines = new BufferedReader(text);
             String line = lines.readLine();
-            if (line == null || !line.stripTrailing().equals(firstLine)) {
+            if (line != null && !line.isBlank()) {
                 return false;
             }
             while (line != null && !line.stripTrailing().equals(lastLine)) {
                 line = lines.readLine();
             }
             return line == null;
+        } catch (YAMLException e) {
+            // The parser reports it.
+            return false;
         } catch (IOException e) {
             throw readError(e);
         }
@@ -98,18 +112,19 @@ public final class TextFile implements AutoCloseable {
         try (InputStream bytes = Files.newInputStream(path)) {
             Charset charset = TextFiles.charset(Files.newInputStream(path));
             // Unlike reader(), an InputStreamReader continues after malformed text, and puts U+FFFD in its place.
-            long validLines = new BufferedReader(new InputStreamReader(bytes, charset))
-                    .lines()
-                    .takeWhile(line -> !line.contains("\uFFFD"))
-                    .count();
-            return InputErrors.wrongEncoding(name, charset, validLines + 1);
+            Reader text = new BufferedReader(new InputStreamReader(bytes, charset));
+            long line = 1;
+            for (int c = text.read(); c >= 0 && c != '\uFFFD'; c = text.read()) {
+                line += c == '\n' ? 1 : 0;
+            }
+            return InputErrors.wrongEncoding(name, charset, line);
         } catch (IOException e) {
             return unreadable(name, e);
         }
     }
 
     /** Returns the whole text for diagnosing syntax errors, or "" if the file is too large. */
-    String textIfSmall() throws IOException {
+    public String textIfSmall() throws IOException {
         if (Files.size(path) > SMALL_BYTES_MAX) {
             return "";
         }

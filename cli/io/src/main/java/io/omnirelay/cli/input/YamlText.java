@@ -1,9 +1,11 @@
 package io.omnirelay.cli.input;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.transport.internal.formats.JsonNodeParser;
 import io.omnirelay.transport.internal.formats.JsonTrees;
-import io.omnirelay.transport.internal.formats.LineLimitingReader;
+import io.omnirelay.transport.internal.formats.LimitingReader;
+import io.omnirelay.transport.internal.formats.LimitingReader.TooLargeException;
 import io.omnirelay.transport.internal.formats.TextLimits;
 import io.omnirelay.transport.internal.formats.TextLimits.ExceededException;
 import io.omnirelay.transport.internal.formats.YamlErrors;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
 import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,8 +30,6 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
  * messages. It is safe for untrusted input: tags create no objects, and alias expansion and depth are limited.
  */
 public final class YamlText {
-    private static final int BYTES_MAX = 256 << 20;
-
     private static final int DEPTH_MAX = TextLimits.YAML_DEPTH_MAX;
 
     /** The number of leading characters searched for the bracket that starts a JSON text. */
@@ -39,26 +40,19 @@ public final class YamlText {
     /**
      * Reads a whole file, or standard input for "-".
      *
-     * @throws RegistryException INVALID_REQUEST if it is unreadable, too large or wrongly encoded
+     * @throws RegistryException INVALID_REQUEST if it is unreadable or wrongly encoded; LIMIT_EXCEEDED if it is too
+     *     large
      */
     public static String read(String file, InputStream standardInput) {
         TextFile text = TextFile.open(file, standardInput);
-        try (Reader reader = text.reader()) {
-            StringBuilder content = new StringBuilder();
-            char[] buffer = new char[1 << 16];
-            for (int count = reader.read(buffer); count >= 0; count = reader.read(buffer)) {
-                content.append(buffer, 0, count);
-                if (content.length() > BYTES_MAX) {
-                    throw RegistryException.invalid(
-                            file + " is larger than " + (BYTES_MAX >> 20) + " MiB, the limit of this command",
-                            "For a file of records, use omnirelay mesh import FILE, which has no size limit for such"
-                                    + " files. For keys from etcd or Consul, export and import one prefix at a time.");
-                }
-            }
-            if (content.indexOf("\0") >= 0) {
+        try (Reader reader = LimitingReader.ofJson(text.reader())) {
+            String content = reader.readAllAsString();
+            if (content.contains("\0")) {
                 throw InputErrors.zeroBytes(file);
             }
-            return content.toString();
+            return content;
+        } catch (TooLargeException e) {
+            throw tooLarge(file, e);
         } catch (IOException e) {
             throw text.readError(e);
         } finally {
@@ -73,21 +67,33 @@ public final class YamlText {
      * @throws RegistryException INVALID_REQUEST with line and column if the text is malformed or empty
      */
     public static Node parse(String file, String text) {
-        Optional<Node> json =
-                startsLikeJson(new StringReader(text)) ? JsonNodeParser.parse(text, DEPTH_MAX) : Optional.empty();
-        if (json.isPresent()) {
-            return json.get();
-        }
-        rejectJsonComments(file, text);
-        LineLimitingReader input = new LineLimitingReader(new StringReader(text));
         try {
+            Optional<Node> json = parseJson(text);
+            if (json.isPresent()) {
+                return json.get();
+            }
+            rejectJsonComments(file, text);
+            LimitingReader.checkLines(new StringReader(text));
+            LimitingReader input = LimitingReader.ofYaml(new StringReader(text));
             // No lists are streamed here, so the whole document ends up in the tree.
             return requireNonEmpty(file, YamlReader.stream(input, Set.of(), (list, item) -> {}));
+        } catch (TooLargeException e) {
+            throw tooLarge(file, e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } catch (ExceededException e) {
             throw InputErrors.invalidContent(file, String.valueOf(e.getMessage()));
         } catch (YAMLException e) {
             throw malformed(file, YamlErrors.describe(text, e));
         }
+    }
+
+    private static Optional<Node> parseJson(String text) throws IOException {
+        if (!startsLikeJson(new StringReader(text)) || !JsonNodeParser.isJson(new StringReader(text), DEPTH_MAX)) {
+            return Optional.empty();
+        }
+        Reader input = LimitingReader.ofJson(new StringReader(text));
+        return Optional.of(JsonNodeParser.parse(input, DEPTH_MAX, Set.of(), (list, item) -> {}));
     }
 
     /**
@@ -97,19 +103,22 @@ public final class YamlText {
      * @param lists the top-level keys whose lists are streamed
      * @param sink receives the list's key and one item
      * @param documents receives the tree of each document that is not empty, after its items
+     * @throws TooLargeException if an item, or the rest of a document, is too large to hold in memory
      */
     public static void parse(
             TextFile file, Set<String> lists, BiConsumer<String, Node> sink, Consumer<Node> documents) {
         try {
             if (isJson(file)) {
-                try (Reader text = file.reader()) {
+                try (Reader text = LimitingReader.ofJson(file.reader())) {
                     documents.accept(JsonNodeParser.parse(text, DEPTH_MAX, lists, sink));
                     return;
                 }
             }
             String smallFileText = file.textIfSmall();
             rejectJsonComments(file.name(), smallFileText);
-            try (LineLimitingReader text = new LineLimitingReader(file.reader())) {
+            try (Reader lines = file.reader();
+                    LimitingReader text = LimitingReader.ofYaml(file.reader())) {
+                LimitingReader.checkLines(lines);
                 AtomicBoolean hasContent = new AtomicBoolean();
                 YamlReader.streamDocuments(text, lists, sink, tree -> {
                     if (!isBlank(tree)) {
@@ -170,6 +179,13 @@ public final class YamlText {
         JsonTrees.describeComment(text).ifPresent(error -> {
             throw malformed(file, error);
         });
+    }
+
+    private static RegistryException tooLarge(String file, TooLargeException cause) {
+        return RegistryException.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                file + ": " + cause.getMessage() + ", far more than the 1 MiB of a request",
+                "Nothing was sent. Reduce its size. For a file of many records, use omnirelay mesh import FILE.");
     }
 
     private static RegistryException empty(String file) {

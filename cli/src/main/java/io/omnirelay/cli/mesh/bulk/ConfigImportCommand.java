@@ -29,7 +29,7 @@ import picocli.CommandLine.ParentCommand;
             "  consul kv export | omnirelay mesh config import --from consul-kv -",
             "  etcdctl get --prefix / -w json | omnirelay mesh config import --from etcd -",
             "Consul's config/NAME/data and config/NAME,PROFILE/data become NAME and NAME-PROFILE, which the",
-            "Spring starter reads."
+            "Spring starter reads. A slash or :: may stand for the comma."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class ConfigImportCommand implements Callable<Integer> {
@@ -93,10 +93,16 @@ public final class ConfigImportCommand implements Callable<Integer> {
             export.setSpringFormat(format.equalsIgnoreCase("properties") ? "properties" : "yaml");
         }
         export.read(sourceSystem, streams.in());
-        return Records.of(
-                RecordAdapters.CONFIG,
-                targetDocument == null
-                        ? export.documents(skipInvalid)
-                        : List.of(export.document(targetDocument, skipInvalid)));
+        if (targetDocument != null) {
+            try (export) {
+                return Records.of(RecordAdapters.CONFIG, List.of(export.document(targetDocument, skipInvalid)));
+            }
+        }
+        try {
+            return export.documents(skipInvalid);
+        } catch (RuntimeException e) {
+            export.close();
+            throw e;
+        }
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.error.Mark;
@@ -46,7 +47,15 @@ public final class JsonNodeParser {
 
     private final BiConsumer<String, Node> sink;
 
-    private JsonNodeParser(JsonParser json, Set<String> streamedLists, BiConsumer<String, Node> sink) {
+    /** Null if the text is our own, and may have any size. */
+    private final @Nullable LimitingReader limits;
+
+    private JsonNodeParser(
+            JsonParser json,
+            Set<String> streamedLists,
+            BiConsumer<String, Node> sink,
+            @Nullable LimitingReader limits) {
+        this.limits = limits;
         this.json = json;
         this.streamedLists = streamedLists;
         this.sink = sink;
@@ -70,7 +79,8 @@ public final class JsonNodeParser {
 
     /** Returns true if the text is JSON, without keeping any of it in memory. */
     public static boolean isJson(Reader text, int depthMax) throws IOException {
-        try (JsonParser json = parser(text, depthMax)) {
+        // Strings are skipped, but a name or a number is read whole.
+        try (JsonParser json = parser(text, depthMax, LimitingReader.ITEM_CHARS_MAX)) {
             if (json.nextToken() == null) {
                 return false;
             }
@@ -84,15 +94,17 @@ public final class JsonNodeParser {
     /**
      * Parses the text, streaming the items of some lists to the sink. Those lists are empty in the result.
      *
+     * @param text a {@link LimitingReader} if the size of an item is to be limited
      * @param streamedLists the names of the top-level lists to stream
      * @param sink receives the list's name and each item
      * @throws JsonProcessingException if the text is not JSON
      */
     public static Node parse(Reader text, int depthMax, Set<String> streamedLists, BiConsumer<String, Node> sink)
             throws IOException {
-        try (JsonParser json = parser(text, depthMax)) {
+        try (JsonParser json = parser(text, depthMax, Integer.MAX_VALUE)) {
             json.nextToken();
-            Node tree = new JsonNodeParser(json, streamedLists, sink).readRoot();
+            LimitingReader limits = text instanceof LimitingReader limited ? limited : null;
+            Node tree = new JsonNodeParser(json, streamedLists, sink, limits).readRoot();
             if (json.nextToken() != null) {
                 throw new JsonParseException(json, "unexpected content after the JSON value");
             }
@@ -100,14 +112,14 @@ public final class JsonNodeParser {
         }
     }
 
-    private static JsonParser parser(Reader text, int depthMax) throws IOException {
+    private static JsonParser parser(Reader text, int depthMax, int tokenCharsMax) throws IOException {
         // A stored document may have any member names, including long ones and many with the same hash code.
         return JsonFactory.builder()
                 .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(depthMax)
-                        .maxStringLength(Integer.MAX_VALUE)
-                        .maxNameLength(Integer.MAX_VALUE)
+                        .maxStringLength(tokenCharsMax)
+                        .maxNameLength(tokenCharsMax)
                         .build())
                 .build()
                 .createParser(text);
@@ -122,6 +134,7 @@ public final class JsonNodeParser {
         List<NodeTuple> members = new ArrayList<>();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
+            countValue();
             Node key = stringNode(name);
             boolean isList = json.nextToken() == JsonToken.START_ARRAY;
             members.add(new NodeTuple(key, isList && listsToStream.contains(name) ? streamItems(name) : readNode()));
@@ -132,12 +145,29 @@ public final class JsonNodeParser {
     private Node streamItems(String list) throws IOException {
         Mark start = currentMark();
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            sink.accept(list, readNode());
+            sink.accept(list, readItem());
         }
         return new SequenceNode(Tag.SEQ, true, List.of(), start, currentMark(), FlowStyle.FLOW);
     }
 
+    private Node readItem() throws IOException {
+        if (limits == null) {
+            return readNode();
+        }
+        limits.beginItem(json.currentTokenLocation().getLineNr());
+        Node item = readNode();
+        limits.endItem();
+        return item;
+    }
+
+    private void countValue() {
+        if (limits != null) {
+            limits.addValue();
+        }
+    }
+
     private Node readNode() throws IOException {
+        countValue();
         if (json.currentToken() == JsonToken.START_OBJECT) {
             return readObject(Set.of());
         }
@@ -173,11 +203,13 @@ public final class JsonNodeParser {
     }
 
     private ScalarNode stringNode(String text) {
-        return new ScalarNode(Tag.STR, text, currentMark(), currentMark(), ScalarStyle.DOUBLE_QUOTED);
+        Mark position = currentMark();
+        return new ScalarNode(Tag.STR, text, position, position, ScalarStyle.DOUBLE_QUOTED);
     }
 
     private ScalarNode plainNode(Tag tag, String text) {
-        return new ScalarNode(tag, text, currentMark(), currentMark(), ScalarStyle.PLAIN);
+        Mark position = currentMark();
+        return new ScalarNode(tag, text, position, position, ScalarStyle.PLAIN);
     }
 
     private Mark currentMark() {

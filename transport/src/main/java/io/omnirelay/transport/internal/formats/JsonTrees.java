@@ -69,6 +69,14 @@ public final class JsonTrees {
         }
     }
 
+    /** Returns the line and the cause of a syntax error that Gson threw, or empty for any other failure. */
+    public static Optional<String> describe(Exception failure) {
+        Throwable cause = failure instanceof JsonParseException ? failure.getCause() : failure;
+        return cause instanceof IOException
+                ? Optional.of(describe(String.valueOf(cause.getMessage())))
+                : Optional.empty();
+    }
+
     private static String describe(String message) {
         Matcher error = GSON_ERROR.matcher(message);
         if (!error.lookingAt()) {

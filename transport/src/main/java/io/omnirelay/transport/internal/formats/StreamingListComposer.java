@@ -23,7 +23,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * that a file of any length needs only the memory of one item. Those lists are empty in the resulting tree.
  */
 final class StreamingListComposer extends Composer {
-    private final LineLimitingReader text;
+    private final LimitingReader text;
     private final YamlCheck limits;
     private final Set<String> streamedLists;
     private final BiConsumer<String, Node> sink;
@@ -37,16 +37,26 @@ final class StreamingListComposer extends Composer {
      * @param sink receives the list's name and each item
      */
     StreamingListComposer(
-            LineLimitingReader text,
+            LimitingReader text,
             YamlCheck limits,
             LoaderOptions options,
             Set<String> streamedLists,
             BiConsumer<String, Node> sink) {
-        super(limits, new Resolver(), options);
+        super(limits, new NullAndMergeResolver(), options);
         this.text = text;
         this.limits = limits;
         this.streamedLists = streamedLists;
         this.sink = sink;
+    }
+
+    /** Skips the patterns of numbers, booleans and dates, which are slow, and whose tags no reader uses. */
+    private static final class NullAndMergeResolver extends Resolver {
+        @Override
+        protected void addImplicitResolvers() {
+            addImplicitResolver(Tag.MERGE, MERGE, "<", "<<".length());
+            addImplicitResolver(Tag.NULL, NULL, "~nN\0", "null".length());
+            addImplicitResolver(Tag.NULL, EMPTY, null, 0);
+        }
     }
 
     /** Passes each document to the consumer, after its streamed items have gone to the sink. */
@@ -59,6 +69,7 @@ final class StreamingListComposer extends Composer {
 
     private Node endItem(Node item) {
         limits.endItem(item.getStartMark(), text.count());
+        text.endItem();
         return item;
     }
 
@@ -100,6 +111,7 @@ final class StreamingListComposer extends Composer {
     private Node streamItems(String list, MappingNode parent) {
         SequenceStartEvent start = (SequenceStartEvent) parser.getEvent();
         while (!parser.checkEvent(Event.ID.SequenceEnd)) {
+            text.beginItem(parser.peekEvent().getStartMark().getLine() + 1L);
             sink.accept(list, endItem(composeValueNode(parent)));
         }
         Event end = parser.getEvent();

@@ -42,6 +42,7 @@ public final class YamlCheck implements Parser {
     static final String MERGE_PROBLEM = "the merge key << must refer to mappings, as in <<: *defaults";
 
     private final Parser parser;
+    private final Runnable onNode;
     private final Map<String, NodeSize> anchors = new HashMap<>();
     /** The collections that have begun and not ended, innermost first. */
     private final Deque<OpenCollection> open = new ArrayDeque<>();
@@ -105,7 +106,9 @@ public final class YamlCheck implements Parser {
         }
     }
 
-    YamlCheck(Reader text, LoaderOptions options) {
+    /** @param onNode is called for each key, scalar, alias and collection */
+    YamlCheck(Reader text, LoaderOptions options, Runnable onNode) {
+        this.onNode = onNode;
         parser = new ParserImpl(new StreamReader(text), options);
     }
 
@@ -117,7 +120,7 @@ public final class YamlCheck implements Parser {
      */
     public static void check(String text) {
         try {
-            new YamlCheck(new StringReader(text), new LoaderOptions()).checkDocuments();
+            new YamlCheck(new StringReader(text), new LoaderOptions(), () -> {}).checkDocuments();
         } catch (YAMLException e) {
             throw new IllegalArgumentException(YamlErrors.describe(text, e), e);
         }
@@ -175,6 +178,7 @@ public final class YamlCheck implements Parser {
     public Event getEvent() {
         Event event = parser.getEvent();
         if (event instanceof NodeEvent node) {
+            onNode.run();
             beginNode(node);
         } else if (event instanceof CollectionEndEvent) {
             endNode(open.pop().size);

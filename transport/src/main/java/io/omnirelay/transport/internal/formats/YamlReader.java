@@ -80,22 +80,22 @@ public final class YamlReader {
      * @param sink receives the list's name and each item
      * @throws ExceededException if the text is nested too deeply, or its aliases expand too far
      */
-    public static @Nullable Node stream(LineLimitingReader text, Set<String> lists, BiConsumer<String, Node> sink) {
+    public static @Nullable Node stream(LimitingReader text, Set<String> lists, BiConsumer<String, Node> sink) {
         return streamingComposer(text, lists, sink).getSingleNode();
     }
 
     /** Like {@link #stream}, for any number of documents. Each goes to {@code documents} after its items. */
     public static void streamDocuments(
-            LineLimitingReader text, Set<String> lists, BiConsumer<String, Node> sink, Consumer<Node> documents) {
+            LimitingReader text, Set<String> lists, BiConsumer<String, Node> sink, Consumer<Node> documents) {
         streamingComposer(text, lists, sink).forEachDocument(documents);
     }
 
     private static StreamingListComposer streamingComposer(
-            LineLimitingReader text, Set<String> lists, BiConsumer<String, Node> sink) {
+            LimitingReader text, Set<String> lists, BiConsumer<String, Node> sink) {
         LoaderOptions options = options();
         options.setCodePointLimit(Integer.MAX_VALUE);
         options.setMergeOnCompose(true);
-        return new StreamingListComposer(text, new YamlCheck(text, options), options, lists, sink);
+        return new StreamingListComposer(text, new YamlCheck(text, options, text::addValue), options, lists, sink);
     }
 
     private static LoaderOptions options() {
