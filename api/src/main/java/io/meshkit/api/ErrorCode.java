@@ -44,9 +44,9 @@ public enum ErrorCode {
     /** The deadline passed, and the mutation may or may not be applied. */
     DEADLINE_EXCEEDED(16, GrpcStatus.DEADLINE_EXCEEDED, 504, 10, Applied.APPLIED_UNKNOWN, true),
     /** Stored data does not match its checksum. */
-    CORRUPTION(17, GrpcStatus.DATA_LOSS, 500, 1, Applied.APPLIED_UNKNOWN, false),
+    CORRUPTION(17, GrpcStatus.DATA_LOSS, 500, 11, Applied.APPLIED_UNKNOWN, false),
     /** An unexpected error, which indicates a bug. */
-    INTERNAL(18, GrpcStatus.INTERNAL, 500, 1, Applied.APPLIED_UNKNOWN, false);
+    INTERNAL(18, GrpcStatus.INTERNAL, 500, 11, Applied.APPLIED_UNKNOWN, false);
 
     private final int number;
     private final GrpcStatus grpcStatus;
@@ -77,7 +77,7 @@ public enum ErrorCode {
         return httpStatus;
     }
 
-    /** Returns the exit code with which the CLI reports this error. */
+    /** Returns the exit code with which the CLI reports this error. It is never 1, which means a finding. */
     public int exitCode() {
         return exitCode;
     }

@@ -24,8 +24,8 @@ class ErrorCodeTest {
             14 NO_QUORUM UNAVAILABLE(14) http=503 exit=9 applied=APPLIED_NO retryable /problems/no-quorum
             15 LEADERSHIP_LOST UNAVAILABLE(14) http=503 exit=10 applied=APPLIED_UNKNOWN retryable /problems/leadership-lost
             16 DEADLINE_EXCEEDED DEADLINE_EXCEEDED(4) http=504 exit=10 applied=APPLIED_UNKNOWN retryable /problems/deadline-exceeded
-            17 CORRUPTION DATA_LOSS(15) http=500 exit=1 applied=APPLIED_UNKNOWN /problems/corruption
-            18 INTERNAL INTERNAL(13) http=500 exit=1 applied=APPLIED_UNKNOWN /problems/internal
+            17 CORRUPTION DATA_LOSS(15) http=500 exit=11 applied=APPLIED_UNKNOWN /problems/corruption
+            18 INTERNAL INTERNAL(13) http=500 exit=11 applied=APPLIED_UNKNOWN /problems/internal
             """;
 
     @Test

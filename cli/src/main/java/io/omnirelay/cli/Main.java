@@ -38,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
@@ -68,7 +69,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:Done.",
-            "1:Internal error: corrupt data or a bug.",
+            "1:A comparison found differences, or a check found problems.",
             "2:The command or the request is invalid.",
             "3:Not authenticated, or not allowed.",
             "4:Not found.",
@@ -77,13 +78,17 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "7:The requested revision has been compacted.",
             "8:A limit was exceeded, or the server is overloaded.",
             "9:No leader or no quorum; nothing was changed.",
-            "10:The change may have been applied; retry with the same --request-id."
+            "10:The change may have been applied; retry with the same --request-id.",
+            "11:Internal error: corrupt data, a bug, too little memory, or Java cannot start."
         })
 public final class Main implements HelpPageWriter {
     private static final int USAGE_WIDTH = 100;
 
-    private static final Map<Class<?>, List<Class<?>>> CHILDREN = children();
     private static final String DEBUG_HINT = "Set OMNIRELAY_DEBUG=1 to see the stack trace.";
+
+    /** The commands for which corrupt data is the result that they look for, and not a failure. */
+    private static final Set<String> DAMAGE_CHECKS =
+            Set.of("omnirelay mesh audit verify", "omnirelay mesh backup status", "omnirelay mesh backup verify");
 
     private static Map<Class<?>, List<Class<?>>> children() {
         Map<Class<?>, List<Class<?>>> children = new HashMap<>(MeshSubcommands.NESTED_COMMANDS);
@@ -120,6 +125,7 @@ public final class Main implements HelpPageWriter {
 
     /** Runs the command line and exits with its code. */
     public static void main(String[] args) {
+        Crashes.install(failure -> printCrash(failure, args));
         List<String> arguments = Arguments.normalized(Arrays.asList(args));
         FailureRecordingStream out = new FailureRecordingStream(new FileOutputStream(FileDescriptor.out));
         Streams streams = Streams.ofProcess(out);
@@ -139,6 +145,15 @@ public final class Main implements HelpPageWriter {
         LastConnection.end();
         // System.exit would first search every jar for a logger, and no shutdown hook has work left.
         Runtime.getRuntime().halt(exitCode);
+    }
+
+    /** Uses new streams, because the thread that failed may hold the lock of the command's own. */
+    private static void printCrash(Throwable failure, String[] args) {
+        Streams streams = Streams.ofProcess();
+        if (isDebug(streams)) {
+            failure.printStackTrace(streams.err());
+        }
+        int unused = ErrorPrinter.print(unexpected(failure), isJson(Arrays.asList(args)), streams);
     }
 
     /** Silences the logs of libraries: they would mix with the output that people and programs read. */
@@ -185,7 +200,22 @@ public final class Main implements HelpPageWriter {
             commandLine.getOut().flush();
             return 0;
         }
-        return commandLine.execute(arguments.toArray(String[]::new));
+        return execute(commandLine, arguments, streams);
+    }
+
+    /** Replaces picocli's own method, which answers an unexpected exception with a stack trace and the exit code 1. */
+    private static int execute(CommandLine root, List<String> arguments, Streams streams) {
+        String[] args = arguments.toArray(String[]::new);
+        try {
+            ParseResult parseResult = root.parseArgs(args);
+            checkBeforeRunning(parseResult, streams);
+            return new CommandLine.RunLast().execute(parseResult);
+        } catch (ParameterException e) {
+            return printUsageError(e, args, streams);
+        } catch (ExecutionException e) {
+            Exception failure = e.getCause() instanceof Exception cause ? cause : e;
+            return printFailure(failure, e.getCommandLine().getCommandSpec(), isJson(arguments), streams);
+        }
     }
 
     /** Whether the command queries running nodes, instead of running a node. */
@@ -206,12 +236,12 @@ public final class Main implements HelpPageWriter {
 
     /** Builds a command tree with only the commands that these arguments need. */
     static CommandLine commandLine(List<String> args, Streams streams) {
-        return commandLine(CommandTree.forArguments(factory(streams), CHILDREN, args), streams);
+        return commandLine(CommandTree.forArguments(factory(streams), children(), args), streams);
     }
 
     /** Builds the complete command tree. */
     public static CommandLine wholeCommandLine(Streams streams) {
-        return commandLine(CommandTree.whole(factory(streams), CHILDREN), streams);
+        return commandLine(CommandTree.whole(factory(streams), children()), streams);
     }
 
     private static IFactory factory(Streams streams) {
@@ -282,13 +312,6 @@ public final class Main implements HelpPageWriter {
         root.setExpandAtFiles(false);
         root.setAllowOptionsAsOptionParameters(true);
         root.setAllowSubcommandsAsOptionParameters(true);
-        root.setExecutionStrategy(parseResult -> {
-            checkBeforeRunning(parseResult, streams);
-            return new CommandLine.RunLast().execute(parseResult);
-        });
-        root.setParameterExceptionHandler((e, args) -> printUsageError(e, args, streams));
-        root.setExecutionExceptionHandler((e, command, parseResult) ->
-                printFailure(e, command.getCommandSpec(), isJson(parseResult.originalArgs()), streams));
         return root;
     }
 
@@ -298,7 +321,7 @@ public final class Main implements HelpPageWriter {
             EmptyValues.check(parseResult);
             CommonOptions.check(parseResult, streams);
         } catch (RegistryException e) {
-            // picocli passes only an ExecutionException to the execution exception handler.
+            // The hints of an error depend on the command.
             throw new ExecutionException(parseResult.asCommandLineList().getLast(), String.valueOf(e.getMessage()), e);
         }
     }
@@ -347,7 +370,7 @@ public final class Main implements HelpPageWriter {
 
     private static Optional<String> suggestCommand(UnmatchedArgumentException e, String[] args, Streams streams) {
         List<List<String>> paths =
-                new ArrayList<>(CommandTree.whole(factory(streams), CHILDREN).paths(Main.class));
+                new ArrayList<>(CommandTree.whole(factory(streams), children()).paths(Main.class));
         Program.ALL.forEach(program -> paths.add(List.of(program.name())));
         return new CommandGuess(paths).hint(e, Arrays.asList(args));
     }
@@ -366,6 +389,9 @@ public final class Main implements HelpPageWriter {
         if (isDebug(streams)) {
             e.printStackTrace(streams.err());
         }
+        if (e.getCause() instanceof VirtualMachineError error) {
+            return ErrorPrinter.print(unexpected(error), json, streams);
+        }
         if (e instanceof RegistryException registryError) {
             ErrorDetail detail = registryError.detail();
             if (!json) {
@@ -373,17 +399,42 @@ public final class Main implements HelpPageWriter {
                 detail = SharedVerbs.withHintToPut(detail, command);
                 detail = OptionNames.replaceFieldWithOption(detail, command);
             }
-            return ErrorPrinter.print(detail, json, streams);
+            int exitCode = ErrorPrinter.print(detail, json, streams);
+            boolean isFinding =
+                    registryError.code() == ErrorCode.CORRUPTION && DAMAGE_CHECKS.contains(command.qualifiedName());
+            return isFinding ? 1 : exitCode;
         }
         IOException ioError = e instanceof IOException ioException
                 ? ioException
                 : e instanceof UncheckedIOException unchecked ? unchecked.getCause() : null;
         ErrorDetail detail = ioError == null
-                ? internal("unexpected error: " + e, "This may be a bug in omnirelay. " + DEBUG_HINT)
+                ? unexpected(e)
                 : internal(
                         "I/O error: " + FileErrors.describe(ioError),
                         "Check the path, its permissions and the free disk space. " + DEBUG_HINT);
         return ErrorPrinter.print(detail, json, streams);
+    }
+
+    private static ErrorDetail unexpected(Throwable failure) {
+        Throwable cause = failure;
+        // Futures and picocli wrap an Error in an exception.
+        while (!(cause instanceof Error) && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return switch (cause) {
+            case OutOfMemoryError e ->
+                internal(
+                        "omnirelay ran out of memory: " + e.getMessage(),
+                        "Give it more, for example with OMNIRELAY_JAVA_OPTS=-Xmx1g, or give it less input at a time.");
+            case StackOverflowError e ->
+                internal(
+                        "omnirelay ran out of stack space",
+                        "Give it more, for example with OMNIRELAY_JAVA_OPTS=-Xss8m. " + DEBUG_HINT);
+            default ->
+                internal(
+                        "unexpected error: " + (cause instanceof Error ? cause : failure),
+                        "This may be a bug in omnirelay. " + DEBUG_HINT);
+        };
     }
 
     private static ErrorDetail usage(ParameterException error, String suggestion) {

@@ -71,7 +71,7 @@ class CheckoutLauncherTest {
 
         Outcome outcome = launch("--version");
 
-        assertThat(outcome.exitCode()).isEqualTo(1);
+        assertThat(outcome.exitCode()).isEqualTo(11);
         assertThat(outcome.output())
                 .contains("cannot find symbol", "omnirelay-build.log")
                 .doesNotContain("--version");

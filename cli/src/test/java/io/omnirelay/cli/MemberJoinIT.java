@@ -473,7 +473,7 @@ class MemberJoinIT {
     private boolean sameState(Path context, int nodes) {
         Cli.Result hashes = cli.run("quorum", "hash", "--context", context.toString());
         List<String> rows = hashes.out().lines().skip(1).toList();
-        assertThat(hashes.exitCode()).as("diverged").isNotEqualTo(ErrorCode.CORRUPTION.exitCode());
+        assertThat(hashes.exitCode()).as("diverged").isNotEqualTo(1);
         return rows.stream()
                                 .map(row -> row.substring(row.indexOf(' ')))
                                 .distinct()

@@ -198,7 +198,7 @@ class QuorumIT {
     void up_portInUse_namesItAndChangesNothing() throws Exception {
         try (ServerSocket taken = new ServerSocket(basePort + 12, 1, java.net.InetAddress.getByName("127.0.0.1"))) {
             Cli.Result up = up();
-            assertThat(up.exitCode()).isEqualTo(1);
+            assertThat(up.exitCode()).isEqualTo(11);
             assertThat(up.err()).contains("port " + taken.getLocalPort()).contains("--base-port");
         }
         assertThat(data).doesNotExist();
@@ -218,7 +218,7 @@ class QuorumIT {
     void up_whenEveryNodeDies_saysWhyAndLeavesNothing() throws Exception {
         Cli.Result up = cli.with("OMNIRELAY_SERVER_JAVA_OPTS", "-XX:NoSuchFlag")
                 .run("quorum", "up", "--data", data.toString(), "--base-port", Integer.toString(basePort));
-        assertThat(up.exitCode()).isEqualTo(1);
+        assertThat(up.exitCode()).isEqualTo(11);
         assertThat(up.err()).contains("exited with code 1").contains("NoSuchFlag");
         for (String node : List.of("node-1", "node-2", "node-3")) {
             assertThat(cli.ok("quorum", "down", "--data", data.toString())).contains(node + " was not running");
@@ -234,7 +234,7 @@ class QuorumIT {
         Files.writeString(identity, own.replaceFirst("cluster=.*", "cluster=" + UUID.randomUUID()));
 
         Cli.Result up = up();
-        assertThat(up.exitCode()).isEqualTo(1);
+        assertThat(up.exitCode()).isEqualTo(11);
         assertThat(up.err())
                 .contains("node-3 exited with code 1", "belongs to cluster", "by node-1, node-2", "quorum up --data");
         assertTwoServe("p-1");
@@ -246,7 +246,7 @@ class QuorumIT {
         cli.ok("quorum", "down");
         delete(data.resolve("node-3/data"));
         // Whether the node comes back by itself or not: the two others must not suffer.
-        assertThat(up().exitCode()).isIn(0, 1);
+        assertThat(up().exitCode()).isIn(0, 11);
         assertTwoServe("p-2");
     }
 
@@ -300,7 +300,7 @@ class QuorumIT {
     void down_recycledPid_isNotTouched() throws Exception {
         Cli.Result failed = cli.with("OMNIRELAY_SERVER_JAVA_OPTS", "-XX:NoSuchFlag")
                 .run("quorum", "up", "--data", data.toString(), "--base-port", Integer.toString(basePort));
-        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(failed.exitCode()).isEqualTo(11);
         Process stranger = new ProcessBuilder("sleep", "600").start();
         try {
             Files.writeString(data.resolve("node-1/pid"), stranger.pid() + "\n");

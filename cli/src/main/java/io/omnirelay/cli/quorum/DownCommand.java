@@ -96,6 +96,6 @@ final class DownCommand implements Callable<Integer> {
                     .out()
                     .println(outcomes.get(i).describe(prefix + nodes.get(i).node(), grace));
         }
-        return outcomes.stream().anyMatch(StopOutcome::isStillRunning) ? 1 : 0;
+        return outcomes.stream().anyMatch(StopOutcome::isStillRunning) ? ErrorCode.INTERNAL.exitCode() : 0;
     }
 }

@@ -74,7 +74,7 @@ final class HashCommand implements Callable<Integer> {
                 show(result, format, streams);
             }
             if (result.diverged()) {
-                return ErrorCode.CORRUPTION.exitCode();
+                return 1;
             }
             if (!result.failures().isEmpty()) {
                 throw result.failures().getFirst();

@@ -19,9 +19,9 @@ import picocli.CommandLine.ParentCommand;
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
             "0:All restarted members are serving again.",
-            "1:A member did not come back; the next ones were not touched.",
             "6:A member was not restarted, because another one is not serving.",
-            "9:No member answers."
+            "9:No member answers.",
+            "11:A member did not come back; the next ones were not touched."
         },
         footer = {
             "",

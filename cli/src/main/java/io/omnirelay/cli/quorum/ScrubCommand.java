@@ -74,7 +74,7 @@ final class ScrubCommand implements Callable<Integer> {
         }
         show(results, quorum.global().format(), streams);
         if (results.stream().anyMatch(scrub -> scrub.getState() == State.CORRUPTED)) {
-            return ErrorCode.CORRUPTION.exitCode();
+            return 1;
         }
         return results.stream().anyMatch(scrub -> scrub.getState() == State.FAILED)
                 ? ErrorCode.NO_QUORUM.exitCode()

@@ -44,8 +44,8 @@ import picocli.CommandLine.ParentCommand;
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
             "0:All nodes are ready.",
-            "1:A node failed to start, or is not ready yet while the others serve.",
-            "9:No node failed, but no majority was ready in time."
+            "9:No node failed, but no majority was ready in time.",
+            "11:A node failed to start, or is not ready yet while the others serve."
         },
         footer = {
             "",

@@ -191,7 +191,7 @@ class AuditHistoryTest {
     void verify_changedEntry_isFound() {
         change(3, journal.get(2).toBuilder().setActor("somebody else"));
         Cli.Result result = run("mesh audit verify");
-        assertThat(result.exitCode()).isEqualTo(ErrorCode.CORRUPTION.exitCode());
+        assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).contains("audit entry 3 breaks the hash chain").contains(hash(3));
     }
 

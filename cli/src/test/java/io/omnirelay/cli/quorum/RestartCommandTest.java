@@ -163,7 +163,7 @@ class RestartCommandTest {
         Instant before = Instant.now();
         Cli.Result failed = run("restart", "--exec", "[ $OMNIRELAY_NODE = node-2 ] && " + script());
 
-        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(failed.exitCode()).isEqualTo(11);
         assertThat(failed.err())
                 .contains("the --exec command failed for node-3: exit code 1", "repeat the command with")
                 .doesNotContain("request id");
@@ -186,7 +186,7 @@ class RestartCommandTest {
     void aCommandThatRestartsNothing_isFoundOut() {
         Cli.Result failed = run("restart", "--exec", "true");
 
-        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(failed.exitCode()).isEqualTo(11);
         assertThat(failed.err())
                 .contains("node-2 to serve again after the restart command: its old process is still running");
     }
