@@ -449,16 +449,30 @@ class XdsTest {
     }
 
     @Test
-    void newStream_ofDelta_getsOnlyWhatItLacks_andOneTooManyIsRefused() throws Exception {
+    void newStream_ofDelta_getsOnlyChangedClusters_butAllEndpoints() throws Exception {
+        ads.want("cluster").accept("cluster");
         ads.want("endpoints", "orders", "pay").accept("endpoints");
-        register("pay", 4, "a");
+        put(orders().setTls(ServiceTls.getDefaultInstance()));
+        status();
 
-        AdsClient again = open(QuorumFiles.READER_TOKEN);
-        again.versions.putAll(ads.versions);
+        AdsClient again = open(QuorumFiles.READER_TOKEN).resume(ads);
+
+        var clusters = again.want("cluster").accept("cluster").brings();
+        assertThat(clusters).containsKey("orders");
+        assertThat(clusters.containsKey("pay")).isEqualTo(!delta);
+        assertThat(again.want("endpoints", "orders", "pay").accept("endpoints").brings())
+                .containsOnlyKeys("orders", "pay");
+    }
+
+    /** Envoy does not ask for clusters while one is warming. */
+    @Test
+    void newStream_withoutClusters_getsUnchangedEndpoints_andOneTooManyIsRefused() throws Exception {
+        ads.want("endpoints", "orders", "pay").accept("endpoints");
+
+        AdsClient again = open(QuorumFiles.READER_TOKEN).resume(ads);
 
         assertThat(again.want("endpoints", "orders", "pay").accept("endpoints").brings())
-                .containsKey("pay")
-                .hasSize(delta ? 1 : 2);
+                .containsOnlyKeys("orders", "pay");
         assertThat(open(QuorumFiles.READER_TOKEN).end()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     }
 

@@ -113,7 +113,11 @@ final class Subscription {
                     clientResources.put(
                             internedName,
                             EncodedResource.withoutBody(internedName, Ascii.truncate(version, VERSION_LENGTH_MAX, "")));
-                    forcedNames.remove(name);
+                    // Envoy finishes warming a changed cluster only when it receives its endpoints, even unchanged
+                    // ones. The cluster may have changed on an earlier stream, so endpoints are always sent again.
+                    if (type != ResourceType.ENDPOINTS) {
+                        forcedNames.remove(name);
+                    }
                 }
             });
             updateTextBytes();

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -37,8 +36,8 @@ public final class AdsClient implements AutoCloseable {
                     .setRegion("eu")
                     .setZone("a"));
 
-    /** Of all resources that a delta stream has brought; its requests offer them. */
-    public final Map<String, String> versions = new ConcurrentHashMap<>();
+    /** The versions of all resources that a delta stream has brought. The first request of a type offers them. */
+    private final Map<ResourceType, Map<String, String>> versions = new HashMap<>();
 
     private final BlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
     private final Map<ResourceType, List<String>> names = new HashMap<>();
@@ -95,6 +94,16 @@ public final class AdsClient implements AutoCloseable {
         return ResourceType.valueOf(label.toUpperCase(Locale.ROOT));
     }
 
+    private Map<String, String> versionsOf(ResourceType type) {
+        return versions.computeIfAbsent(type, unused -> new HashMap<>());
+    }
+
+    /** Takes over the versions of an earlier stream, as a client does when it reconnects. */
+    public AdsClient resume(AdsClient earlier) {
+        earlier.versions.forEach((type, known) -> versionsOf(type).putAll(known));
+        return this;
+    }
+
     public AdsClient want(String label, String... wanted) {
         ResourceType type = type(label);
         List<String> now = List.of(wanted);
@@ -105,8 +114,7 @@ public final class AdsClient implements AutoCloseable {
             delta.onNext(DeltaDiscoveryRequest.newBuilder()
                     .setNode(node)
                     .setTypeUrl(type.url)
-                    .putAllInitialResourceVersions(
-                            type == ResourceType.ENDPOINTS && held.isEmpty() ? versions : Map.of())
+                    .putAllInitialResourceVersions(held.containsKey(type) ? Map.of() : versionsOf(type))
                     .addAllResourceNamesSubscribe(
                             now.stream().filter(name -> !before.contains(name)).toList())
                     .addAllResourceNamesUnsubscribe(
@@ -157,7 +165,7 @@ public final class AdsClient implements AutoCloseable {
                 && response.getTypeUrl().equals(type.url)) {
             nonces.put(type, response.getNonce());
             response.getRemovedResourcesList().forEach(holds::remove);
-            response.getResourcesList().forEach(each -> versions.put(each.getName(), each.getVersion()));
+            response.getResourcesList().forEach(each -> versionsOf(type).put(each.getName(), each.getVersion()));
             resources = response.getResourcesList().stream()
                     .map(Resource::getResource)
                     .toList();
