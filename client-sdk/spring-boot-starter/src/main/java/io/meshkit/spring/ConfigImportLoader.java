@@ -24,6 +24,13 @@ import org.springframework.core.env.PropertySource;
  * disk cache, or skips an optional import.
  */
 final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
+    /**
+     * The same options as in Spring Cloud Consul, so that its documents keep their meaning. The profiles are already
+     * chosen when a document is loaded, and Spring Boot would otherwise refuse one that names any.
+     */
+    private static final ConfigData.Options OPTIONS =
+            ConfigData.Options.of(ConfigData.Option.IGNORE_PROFILES, ConfigData.Option.IGNORE_IMPORTS);
+
     private final Log log;
 
     ConfigImportLoader(DeferredLogFactory logs) {
@@ -57,9 +64,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
         }
         return new ConfigData(
                 sources,
-                source -> profileSources.contains(source)
-                        ? ConfigData.Options.of(ConfigData.Option.PROFILE_SPECIFIC)
-                        : ConfigData.Options.NONE);
+                source -> profileSources.contains(source) ? OPTIONS.with(ConfigData.Option.PROFILE_SPECIFIC) : OPTIONS);
     }
 
     private List<ImportedDocument> loadDocuments(ConfigImport resource) {

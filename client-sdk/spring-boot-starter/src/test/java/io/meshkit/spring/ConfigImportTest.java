@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -163,6 +165,29 @@ class ConfigImportTest {
                             "--spring.profiles.active=prod"))
                     .isEqualTo(name + " 0");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spring.profiles.active: dev",
+                "spring.profiles.active: [dev]",
+                "spring.profiles.include: dev",
+                "spring.profiles.default: dev",
+                "spring.config.import: 'consul:'",
+                "spring.config.import: meshkit:orders-dev"
+            })
+    void profilesAndImportsInADocument_areIgnored_asInConsul(String line) {
+        node.documents.put("orders", yaml("orders.name: base\n" + line));
+        node.documents.put("orders-dev", text("orders-dev", ConfigFormat.CONFIG_FORMAT_YAML, "orders.name: dev"));
+        node.documents.put(
+                "orders-prod", text("orders-prod", ConfigFormat.CONFIG_FORMAT_YAML, "orders.retries: 2\n" + line));
+
+        try (ConfigurableApplicationContext context = run(IMPORT)) {
+            assertThat(context.getBean(Settings.class)).hasToString("base 0");
+            assertThat(context.getEnvironment().matchesProfiles("dev")).isFalse();
+        }
+        assertThat(settings(IMPORT, "--spring.profiles.active=prod")).isEqualTo("base 2");
     }
 
     @Test

@@ -296,6 +296,18 @@ class ConfigRefresherTest {
     }
 
     @Test
+    void profilesInADocument_areNotActivatedByARefresh() {
+        String profiles = "\nspring.profiles: {active: dev, default: dev}"
+                + "\n---\nspring.config.activate.on-profile: dev\nshop.discount: 9";
+        run(GOOD + profiles);
+        assertThat(beans()).isEqualTo(FIRST);
+
+        assertThat(offer("shop", "shop: {name: second, page-size: 30}" + profiles))
+                .isEqualTo("applied shop");
+        assertThat(beans()).isEqualTo("second 0 {} [] 30");
+    }
+
+    @Test
     void cipherValue_isDecrypted() {
         checkCipherValues("--encrypt.key=key");
     }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -35,7 +36,19 @@ public final class CandidateEnvironment {
 
     private final ConfigurableApplicationContext context;
     private final List<PropertySource<?>> oldSources;
-    private final ConfigurableEnvironment candidate = new AbstractEnvironment() {};
+
+    /** Like Spring Boot's own environment, it takes no profiles from properties, which a document could set. */
+    private final ConfigurableEnvironment candidate = new AbstractEnvironment() {
+        @Override
+        protected @Nullable String doGetActiveProfilesProperty() {
+            return null;
+        }
+
+        @Override
+        protected @Nullable String doGetDefaultProfilesProperty() {
+            return null;
+        }
+    };
 
     public CandidateEnvironment(ConfigurableApplicationContext context) {
         this.context = context;
