@@ -23,6 +23,9 @@ final class Natives {
 
     /** Loads the library, unless it is already loaded. */
     static synchronized void load() {
+        if (!loaded) {
+            SystemMessages.useEnglish();
+        }
         String parent = System.getProperty(WORKDIR_PROPERTY);
         if (parent != null && !loaded) {
             unpackAndLoad(Path.of(parent));

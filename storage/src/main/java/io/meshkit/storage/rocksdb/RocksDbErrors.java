@@ -13,7 +13,8 @@ import org.rocksdb.Status;
 
 /**
  * Converts RocksDB exceptions into storage exceptions with messages that an operator can act on. Damaged, missing and
- * unreadable files become a {@link CorruptionException} that names the file.
+ * unreadable files become a {@link CorruptionException} that names the file. Some errors are recognized by
+ * their text, which {@link SystemMessages} keeps in English.
  */
 final class RocksDbErrors {
     private static final Pattern STORE_FILE = Pattern.compile("\\b(\\d{6,}\\.sst|(MANIFEST|OPTIONS)-\\d{6,})\\b");

@@ -3,6 +3,8 @@ package io.omnirelay.cli.output;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,21 @@ public final class FailureRecordingStream extends FilterOutputStream {
     public @Nullable String lossReason() {
         IOException firstFailure = failure;
         String reason = firstFailure == null ? null : String.valueOf(firstFailure.getMessage());
-        return "Broken pipe".equals(reason) ? null : reason;
+        return reason == null || reason.equals(brokenPipeText()) ? null : reason;
+    }
+
+    /** Breaks a pipe to learn the error's text, because the system translates it and Java does not report its number. */
+    private static @Nullable String brokenPipeText() {
+        try {
+            Pipe pipe = Pipe.open();
+            try (Pipe.SinkChannel sink = pipe.sink()) {
+                pipe.source().close();
+                sink.write(ByteBuffer.allocate(1));
+            }
+            return null;
+        } catch (IOException e) {
+            return e.getMessage();
+        }
     }
 
     @Override

@@ -9,8 +9,6 @@ import io.meshkit.v1.ErrorDetail;
 public final class CallErrors {
     public static final String CHECK_QUORUM = "Check the quorum with omnirelay quorum status.";
 
-    static final String CONNECTION_REFUSED = "connection refused";
-
     static final String TIMEOUT_HINT = "Increase the timeout, or check the quorum with omnirelay quorum status.";
 
     private CallErrors() {}

@@ -21,6 +21,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,10 @@ public final class Failures {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
     private static final String TIMED_OUT = "the request timed out";
+
+    /** Netty appends the address to the reason, and its native transport puts the system call before it. */
+    private static final Pattern CONNECT_REASON =
+            Pattern.compile("(?:\\w+\\(\\.\\.\\) failed[^:]*: )?([^:]+)(?:(?:: [^:]+)?: \\S*/\\S+)?");
 
     private Failures() {}
 
@@ -187,12 +193,7 @@ public final class Failures {
 
     private static ErrorDetail connectFailed(NodeChannel node, Status status) {
         Throwable http3Cause = findCause(status.getCause(), Http3ConnectException.class);
-        String description =
-                http3Cause == null ? String.valueOf(status.getCause()) : "HTTP/3: " + http3Cause.getMessage();
-        // Shorten a refusal, because Netty's native transport adds error numbers that mean nothing to users.
-        String reason = description.toLowerCase(Locale.ROOT).contains(CallErrors.CONNECTION_REFUSED)
-                ? CallErrors.CONNECTION_REFUSED
-                : description;
+        String reason = http3Cause == null ? connectReason(status.getCause()) : "HTTP/3: " + http3Cause.getMessage();
         return RegistryException.detail(
                         ErrorCode.NO_QUORUM,
                         "cannot connect to "
@@ -207,6 +208,13 @@ public final class Failures {
                                         : " HTTP/3 must be enabled on the node, and needs UDP access to its HTTPS"
                                                 + " port."))
                 .build();
+    }
+
+    /** Returns the system's reason, in whatever language, without the details that mean nothing to users. */
+    private static String connectReason(@Nullable Throwable failure) {
+        Throwable cause = findCause(failure, ConnectException.class);
+        Matcher reason = CONNECT_REASON.matcher(cause == null ? "" : Objects.toString(cause.getMessage(), ""));
+        return reason.matches() ? reason.group(1).toLowerCase(Locale.ROOT) : String.valueOf(failure);
     }
 
     private static ErrorDetail tlsFailed(NodeChannel node, @Nullable Throwable cause) {

@@ -54,7 +54,7 @@ final class Http2Fallback {
 
     private Channel createChannel(DowngradeReason reason) {
         if (reason == DowngradeReason.REFUSED && refusesTcp(channels.endpoint())) {
-            return new FailingChannel(CallErrors.CONNECTION_REFUSED);
+            return new FailingChannel("connection refused");
         }
         try {
             Channel channel = channels.callChannel(TransportKind.HTTP2);

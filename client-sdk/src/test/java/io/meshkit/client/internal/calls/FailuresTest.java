@@ -6,9 +6,12 @@ import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.net.ConnectException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The codes and messages of failures that no node has sent. */
 class FailuresTest {
@@ -49,6 +52,20 @@ class FailuresTest {
                         .getHint())
                 .contains("may have been applied")
                 .doesNotContain("request id");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Connection refused: /127.0.0.1:1, connection refused",
+        "finishConnect(..) failed with error(-111): Connection refused: /127.0.0.1:1, connection refused",
+        "finishConnect(..) failed with error(-111): Connexion refusée: /127.0.0.1:1, connexion refusée",
+        "Connection refused: getsockopt: localhost/[0:0:0:0:0:0:0:1]:1, connection refused",
+        "connection timed out after 500 ms: /127.0.0.1:1, connection timed out after 500 ms"
+    })
+    void failedConnection_reportsOnlyTheReason_inAnyLanguage(String message, String reason) {
+        Failure failure = failure(new ConnectException(message));
+
+        assertThat(failure.detail().getMessage()).endsWith(": " + reason);
     }
 
     @Test
