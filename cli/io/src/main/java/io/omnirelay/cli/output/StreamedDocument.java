@@ -6,6 +6,7 @@ import io.omnirelay.transport.internal.formats.YamlWriter;
 import java.io.PrintStream;
 import java.util.Iterator;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Prints a JSON object or a YAML mapping one member at a time, so that a list of any length needs the memory of one
@@ -14,6 +15,8 @@ import java.util.function.Function;
 public final class StreamedDocument {
     /** How often to call checkError(). It flushes the stream, so a call per item would slow down a large export. */
     private static final int ITEMS_PER_CHECK = 100;
+
+    private static final Pattern BEFORE_FILLED_LINE = Pattern.compile("\n(?=[^\n])");
 
     private final PrintStream out;
     private final boolean isJson;
@@ -42,7 +45,8 @@ public final class StreamedDocument {
             if (isJson) {
                 out.print((i == 0 ? "\n" : ",\n") + item.indent(4).stripTrailing());
             } else {
-                out.println("  - " + Json.yaml(item).stripTrailing().replace("\n", "\n    "));
+                // Blanks and empty lines at the end may belong to a block of text.
+                out.print("  - " + BEFORE_FILLED_LINE.matcher(Json.yaml(item)).replaceAll("\n    "));
             }
         }
         if (isJson) {

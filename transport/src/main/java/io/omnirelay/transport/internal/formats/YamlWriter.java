@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
@@ -17,11 +18,13 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Writes Java values or JSON text as YAML that all parsers read the same way: a string that could be mistaken for
- * another type is quoted.
+ * another type is quoted. A text of several lines is a literal block wherever YAML allows one, so that a line diff of
+ * the output shows the lines that have changed.
  */
 public final class YamlWriter {
     /** Matches strings without special YAML syntax. The possessive quantifier avoids a stack frame per character. */
@@ -33,6 +36,13 @@ public final class YamlWriter {
 
     private static final Pattern LEADING_ZERO = Pattern.compile("0[\\d_]+");
     private static final Resolver RESOLVER = new Resolver();
+
+    /** A word that no text contains. The stand-ins made from it are replaced again in the emitter's output. */
+    private static final String MARK =
+            Long.toHexString(ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE);
+
+    private static final String PADDING = " <" + MARK + ">";
+    private static final String TAB = "(" + MARK + ")";
 
     private YamlWriter() {}
 
@@ -71,7 +81,7 @@ public final class YamlWriter {
         options.setSplitLines(false);
         StringWriter text = new StringWriter();
         new Yaml(options).serialize(tree, text);
-        return text.toString();
+        return text.toString().replace(PADDING, "").replace(TAB, "\t");
     }
 
     private static Node toNode(Object value, FlowStyle style) {
@@ -115,18 +125,30 @@ public final class YamlWriter {
     }
 
     private static Node scalar(Tag tag, String text) {
-        boolean plain = !tag.equals(Tag.STR) || isSafeUnquoted(text);
-        ScalarStyle quotedStyle = fitsLiteralBlock(text) ? ScalarStyle.LITERAL : ScalarStyle.DOUBLE_QUOTED;
-        return new ScalarNode(tag, text, null, null, plain ? ScalarStyle.PLAIN : quotedStyle);
+        if (!tag.equals(Tag.STR) || isSafeUnquoted(text)) {
+            return new ScalarNode(tag, text, null, null, ScalarStyle.PLAIN);
+        }
+        return text.contains("\n") && text.codePoints().allMatch(YamlWriter::isAllowedInBlock)
+                ? new ScalarNode(tag, disguised(text), null, null, ScalarStyle.LITERAL)
+                : quoted(text);
     }
 
-    /** Returns true if the multi-line text can be written as a literal block without changing its whitespace. */
-    private static boolean fitsLiteralBlock(String text) {
-        return text.contains("\n")
-                && text.stripTrailing().length() + (text.endsWith("\n") ? 1 : 0) == text.length()
-                && !Character.isWhitespace(text.charAt(0))
-                && !text.contains(" \n")
-                && text.codePoints().allMatch(c -> c == '\n' || (c >= ' ' && c <= '~') || Character.isLetter(c));
+    /**
+     * A block has no escapes. So it cannot hold control characters, a byte order mark, or the other line breaks, which
+     * some or all parsers turn into line feeds.
+     */
+    private static boolean isAllowedInBlock(int codePoint) {
+        return StreamReader.isPrintable(codePoint) && "\r\u0085\u2028\u2029\uFEFF".indexOf(codePoint) < 0;
+    }
+
+    /**
+     * Hides tabs and the blanks at the ends of lines, for which the emitter would quote a text although YAML allows a
+     * block. Padding before a leading tab makes it state the indentation, which libyaml needs there.
+     */
+    private static String disguised(String text) {
+        return (text.startsWith("\t") ? PADDING : "")
+                + text.replace(" \n", " " + PADDING + "\n").replace("\t", TAB)
+                + (text.endsWith(" ") ? PADDING : "");
     }
 
     private static boolean isSafeUnquoted(String text) {
