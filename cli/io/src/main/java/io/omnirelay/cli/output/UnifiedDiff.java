@@ -1,8 +1,7 @@
 package io.omnirelay.cli.output;
 
-import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
+import com.github.difflib.patch.Patch;
 import java.util.List;
 
 /** Computes and prints the difference between two texts, in the format of {@code diff -u} and {@code patch}. */
@@ -11,24 +10,17 @@ public final class UnifiedDiff {
 
     private UnifiedDiff() {}
 
-    /** Returns the diff, or "" if the texts are equal. */
+    /** Returns the diff, or "" if the texts are equal. It is minimal unless that would take too long to compute. */
     public static String diff(String oldName, String oldText, String newName, String newText) {
         // Each line keeps its ending, so that a change of the endings is a difference too.
         List<String> oldLines = splitKeepingEndings(oldText);
-        var patch = DiffUtils.diff(oldLines, splitKeepingEndings(newText), new MyersDiffWithLinearSpace<>());
+        List<String> newLines = splitKeepingEndings(newText);
+        Patch<String> patch = Patch.generate(oldLines, newLines, LineChanges.between(oldLines, newLines));
         StringBuilder diff = new StringBuilder();
         List<String> lines = UnifiedDiffUtils.generateUnifiedDiff(oldName, newName, oldLines, patch, CONTEXT_LINES);
-        // The algorithm mixes removed and added lines, but people expect the removed ones first.
-        StringBuilder pendingAdditions = new StringBuilder();
         lines.stream().limit(2).forEach(header -> diff.append(header).append('\n'));
-        for (String line : lines.subList(Math.min(2, lines.size()), lines.size())) {
-            if (!line.startsWith("+") && !line.startsWith("-")) {
-                diff.append(pendingAdditions);
-                pendingAdditions.setLength(0);
-            }
-            (line.startsWith("+") ? pendingAdditions : diff).append(formatLine(line));
-        }
-        return diff.append(pendingAdditions).toString();
+        lines.stream().skip(2).forEach(line -> diff.append(formatLine(line)));
+        return diff.toString();
     }
 
     private static String formatLine(String line) {
