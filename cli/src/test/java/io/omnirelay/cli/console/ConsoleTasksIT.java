@@ -212,6 +212,24 @@ class ConsoleTasksIT {
     }
 
     @Test
+    void largeDocument_isComparedAndMergedLineByLine() throws Exception {
+        visit("");
+        browser.await("document.readyState === 'complete'");
+        assertThat(browser.eval("""
+                import(new URL('diff.js', document.querySelector('script[type=module]').src)).then(({diffLines, merge}) => {
+                  const text = line => Array.from({length: 70000}, (_, i) => line(i) + '\\n').join('');
+                  const changed = (old, now) => diffLines(text(old), text(now)).filter(line => /^[-+]/.test(line)).length;
+                  const editing = (...rests) => text(i => (rests.includes(i % 4) ? 'new' + i : i));
+                  return [
+                    changed(i => i, i => ' ' + i),
+                    changed(i => i, i => (i % 140 === 70 ? 'new' : i)),
+                    changed(i => i, i => (i < 100 ? i : 70099 - i)),
+                    merge(editing(), editing(0), editing(2)) === editing(0, 2),
+                    merge(editing(), editing(0), editing(1))];
+                }).catch(String)""")).isEqualTo("140000,1000,139800,true,false");
+    }
+
+    @Test
     void lockHolder_isFound() throws Exception {
         for (String candidate : List.of("reporter-a", "reporter-b")) {
             console.post("/meshkit/leaders/nightly-report:campaign", """

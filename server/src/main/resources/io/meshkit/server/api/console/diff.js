@@ -5,62 +5,121 @@ import './lib/diff.js';
 import {plural} from './format.js';
 
 const LINES_MAX = 2000;
+const CONTEXT_LINES = 3;
 const CACHED_MAX = 4;
-/** Comparing two large, unrelated texts would freeze the page. */
-const LIMITS = {context: 3, maxEditLength: 500};
+/** The work grows with the square of the edits, so comparing two large texts without these bounds could freeze the page. */
+const EDITS_MAX = 1200;
+const COMPARE_MS_MAX = 1500;
 
-const cached = [];
+const linesOf = text => (text ? text.split(/(?<=\n)/) : []);
 
-function patchOf(before, after) {
-  let known = cached.find(each => each.before === before && each.after === after);
-  if (!known) {
-    known = {before, after, patch: globalThis.Diff.structuredPatch('', '', before, after, '', '', LIMITS)};
-    cached.unshift(known);
-    cached.length = Math.min(cached.length, CACHED_MAX);
+function boundedDiff(old, now) {
+  const deadline = performance.now() + COMPARE_MS_MAX;
+  const timeout = new Error('the comparison takes too long');
+  let comparisons = 0;
+  // This version of jsdiff has no timeout of its own.
+  const comparator = (one, other) => {
+    if (++comparisons % 4096 === 0 && performance.now() > deadline) {
+      throw timeout;
+    }
+    return one === other;
+  };
+  try {
+    return globalThis.Diff.diffArrays(old, now, {comparator, maxEditLength: EDITS_MAX});
+  } catch (error) {
+    if (error !== timeout) {
+      throw error;
+    }
+    return undefined;
   }
-  return known.patch;
 }
 
-const linesOf = text => text.split(/(?<=\n)/);
+/** The positions [old, new] of the selected lines that both texts have in the same order. Undefined beyond the bounds. */
+function matches(old, now, isSelected) {
+  const [oldAt, nowAt] = [old, now].map(lines => [...lines.keys()].filter(at => isSelected(lines[at])));
+  const parts = boundedDiff(oldAt.map(at => old[at]), nowAt.map(at => now[at]));
+  let [i, j] = [0, 0];
+  return parts?.flatMap(({added, removed, count}) => {
+    const pairs = added || removed ? [] : Array.from({length: count}, (_, k) => [oldAt[i + k], nowAt[j + k]]);
+    i += added ? 0 : count;
+    j += removed ? 0 : count;
+    return pairs;
+  });
+}
 
-/** Each edit replaces the lines [from, to) of the base. Undefined if there are too many. */
-function edits(base, text) {
-  let at = 0;
-  return globalThis.Diff.diffArrays(base, linesOf(text), LIMITS)?.reduce((found, {added, removed, value}) => {
-    if (added || removed) {
-      if (found.at(-1)?.to !== at) {
-        found.push({from: at, to: at, lines: []});
-      }
-      Object.assign(found.at(-1), added ? {lines: value} : {to: at + value.length});
+/**
+ * Each edit replaces the lines [from, to) of the base. As in LineChanges.java, lines that only one text has are not compared.
+ * Beyond the bounds, only unique lines are, or else none, so that some unchanged lines count as replaced.
+ */
+function edits(base, lines) {
+  const counts = new Map();
+  const [old, now] = [base, lines].map((texts, side) => texts.map(text => {
+    const count = counts.get(text) ?? [0, 0];
+    counts.set(text, count);
+    count[side]++;
+    // Equal lines share this array, which is faster to compare than their text.
+    return count;
+  }));
+  const pairs = matches(old, now, ([inOld, inNew]) => inOld > 0 && inNew > 0)
+    ?? matches(old, now, ([inOld, inNew]) => inOld === 1 && inNew === 1)
+    ?? [];
+  return [...pairs, [old.length, now.length]].flatMap(([to, end], i) => {
+    let [from, start] = i > 0 ? pairs[i - 1].map(at => at + 1) : [0, 0];
+    while (from < to && start < end && old[from] === now[start]) {
+      from++;
+      start++;
     }
-    at += added ? 0 : value.length;
-    return found;
-  }, []);
+    while (from < to && start < end && old[to - 1] === now[end - 1]) {
+      to--;
+      end--;
+    }
+    return from < to || start < end ? [{from, to, lines: lines.slice(start, end)}] : [];
+  });
 }
 
 /** The base with the changes of both texts; false if they changed the same or adjacent lines. */
 export function merge(base, mine, theirs) {
   const lines = linesOf(base);
-  const sides = [edits(lines, mine), edits(lines, theirs)];
-  const all = sides.includes(undefined) ? null : sides.flat().sort((a, b) => b.from - a.from);
-  if (!all || all.some((edit, i) => i > 0 && edit.to >= all[i - 1].from)) {
+  const all = [mine, theirs].flatMap(text => edits(lines, linesOf(text))).sort((a, b) => a.from - b.from);
+  if (all.some((edit, i) => i > 0 && all[i - 1].to >= edit.from)) {
     return false;
   }
-  return all.reduce((merged, {from, to, lines: put}) => merged.toSpliced(from, to - from, put.join('')), lines).join('');
+  return [...all, {from: lines.length, lines: []}]
+    .flatMap((edit, i) => lines.slice(all[i - 1]?.to ?? 0, edit.from).concat(edit.lines))
+    .join('');
 }
 
-/** For texts that differ too much to compare: everything between their common start and end is shown as replaced. */
-function oneHunk(before, after) {
-  const [old, now] = [before, after].map(text => (text ? text.split('\n') : []));
-  let start = 0;
-  while (start < old.length && old[start] === now[start]) {
-    start++;
+const marked = (mark, lines) =>
+  lines.flatMap(line => (line.endsWith('\n') ? [mark + line.slice(0, -1)] : [mark + line, '\\ No newline at end of file']));
+
+/** The lines of a unified diff. */
+export function diffLines(before, after) {
+  const base = linesOf(before);
+  let shift = 0;
+  return edits(base, linesOf(after)).flatMap(({from, to, lines}, i, all) => {
+    const startsHunk = i === 0 || from - all[i - 1].to > 2 * CONTEXT_LINES;
+    const endsHunk = i === all.length - 1 || all[i + 1].from - to > 2 * CONTEXT_LINES;
+    const start = startsHunk ? Math.max(0, from - CONTEXT_LINES) : all[i - 1].to;
+    const heading = startsHunk ? [`@@ line ${start + shift + 1}`] : [];
+    shift += lines.length - (to - from);
+    return heading.concat(
+      marked(' ', base.slice(start, from)),
+      marked('-', base.slice(from, to)),
+      marked('+', lines),
+      marked(' ', base.slice(to, endsHunk ? to + CONTEXT_LINES : to)));
+  });
+}
+
+const cached = [];
+
+function cachedDiffLines(before, after) {
+  let known = cached.find(each => each.before === before && each.after === after);
+  if (!known) {
+    known = {before, after, lines: diffLines(before, after)};
+    cached.unshift(known);
+    cached.length = Math.min(cached.length, CACHED_MAX);
   }
-  while (Math.min(old.length, now.length) > start && old.at(-1) === now.at(-1)) {
-    old.pop();
-    now.pop();
-  }
-  return [`@@ line ${start + 1}`, ...old.slice(start).map(line => `-${line}`), ...now.slice(start).map(line => `+${line}`)];
+  return known.lines;
 }
 
 const CLASSES = {'+': 'added', '-': 'removed', '@': 'soft', '\\': 'soft'};
@@ -69,8 +128,7 @@ export function textDiff(before, after) {
   if (before === after) {
     return html`<p class="soft">The content is the same.</p>`;
   }
-  const patch = patchOf(before, after);
-  const lines = patch ? patch.hunks.flatMap(hunk => [`@@ line ${hunk.newStart}`, ...hunk.lines]) : oneHunk(before, after);
+  const lines = cachedDiffLines(before, after);
   return html`
     <div class="diff">${lines.slice(0, LINES_MAX).map(line => html`<div class=${CLASSES[line[0]] ?? ''}>${line}</div>`)}</div>
     ${lines.length > LINES_MAX ? html`<p class="soft">and ${plural(lines.length - LINES_MAX, 'more line')}</p>` : ''}`;
