@@ -71,7 +71,7 @@ final class CommandTree {
                 .toList();
     }
 
-    /** Returns a tree with every command in full, as completion scripts need. */
+    /** Returns a tree with every command in full, as the help pages need. */
     static CommandTree whole(IFactory factory, Map<Class<?>, List<Class<?>>> subcommandClasses) {
         return new CommandTree(factory, subcommandClasses, true, List.of());
     }

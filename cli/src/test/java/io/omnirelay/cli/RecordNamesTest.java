@@ -6,7 +6,6 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.startup.HeadStart;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,16 +40,19 @@ class RecordNamesTest extends GrantedCredentials {
         grant("reader", "--as reader");
     }
 
-    /** Throws if a call fails, and therefore also if one is denied. */
+    /** Completes at ^ or at the end. Throws if a call fails, and therefore also if one is denied. */
     private List<String> complete(String credential, String line) {
         Map<String, String> environment = Map.of(
                 "OMNIRELAY_STATE_DIR", state.toString(),
-                "OMNIRELAY_CONTEXT", state.resolve(credential).toString(),
-                "HOME", state.toString());
+                "OMNIRELAY_CONTEXT", state.resolve(credential).toString());
         Streams streams =
                 new Streams(InputStream.nullInputStream(), System.out, System.err, false, false, false, environment);
-        return NameCompletion.complete(
-                "omnirelay " + line, streams.silenced(), HeadStart.none(), Duration.ofMinutes(1));
+        List<String> words = TypedWords.split(line.contains("^") ? line : line + "^", '\\').stream()
+                .map(word -> word.replace("^", Completion.CURSOR).replace("~", state.toString()))
+                .toList();
+        return new Completion(streams, HeadStart.none(), Duration.ofMinutes(1))
+                .answer(words)
+                .candidates();
     }
 
     @ParameterizedTest
@@ -71,6 +73,8 @@ class RecordNamesTest extends GrantedCredentials {
             quorum  | "context use "                                  | prod
             quorum  | mesh peers list --context p                     | prod
             quorum  | "--context ~/team mesh config get "             | shop-prices
+            quorum  | mesh config get ^ --context ~/team              | shop-prices
+            quorum  | mesh config get s^x --context=~/team            | shop-prices
             team    | "mesh shards get "                              | orders
             team    | "mesh shards get payments "                     | ""
             worker  | "mesh shards get "                              | orders
@@ -105,43 +109,16 @@ class RecordNamesTest extends GrantedCredentials {
     }
 
     @Test
-    void completion_withoutARegistry_printsNothing() {
+    void completion_withoutARegistry_offersNothing() {
         Path stopped = state.resolve("stopped");
         admin.ok(
                 "quorum", "init", "--data", "" + stopped, "--host", "127.0.0.1", "--base-port", "" + TestPorts.base(1));
 
         for (String context : List.of("stopped", "missing")) {
-            Cli cli = as(context).reading("omnirelay mesh peers get w\n".getBytes(StandardCharsets.UTF_8));
+            Cli cli = as(context).reading("omnirelay\0mesh\0peers\0get\0w\1\0".getBytes(StandardCharsets.UTF_8));
 
-            assertThat(cli.run("mesh", "__complete")).isEqualTo(new Cli.Result(0, "", ""));
+            assertThat(cli.run("mesh", "__complete")).isEqualTo(new Cli.Result(0, "none\n", ""));
         }
-    }
-
-    @Test
-    void bash_passesOnTheLine_andTakesTheNamesAsText() throws Exception {
-        Files.writeString(state.resolve("completion.bash"), admin.ok("completion", "bash"));
-        // The function stands in for the program, so that it can print names that a registry would refuse. The
-        // real compopt works only during an interactive completion.
-        String script = """
-                source completion.bash
-                omnirelay() { echo "$*"; cat; echo '$(touch evaluated)'; echo '*'; echo failure >&2; }
-                compopt() { :; }
-                try() {
-                    COMP_LINE="$1 --json" COMP_POINT=${#1} COMP_WORDS=($1 --json) COMP_CWORD=$2
-                    _complete_omnirelay_with_names
-                    printf '%s\\n' "${COMPREPLY[@]}"
-                }
-                try 'omnirelay mesh peers get we' 4
-                try 'omnirelay mesh peers cor' 3
-                """;
-        Process bash = new ProcessBuilder("bash", "-c", script)
-                .directory(state.toFile())
-                .redirectErrorStream(true)
-                .start();
-
-        assertThat(new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines())
-                .containsExactly("mesh __complete", "omnirelay mesh peers get we", "$(touch evaluated)", "*", "cordon");
-        assertThat(state.resolve("evaluated")).doesNotExist();
     }
 
     @ParameterizedTest

@@ -439,11 +439,8 @@ class MeshCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"bash,_complete_omnirelay", "zsh,bashcompinit", "powershell,Register-ArgumentCompleter"})
-    void completion_namesTheCommands(String shell, String expected) {
-        assertThat(out("completion", shell))
-                .contains(expected)
-                .contains("cordon")
-                .contains("transfer-leadership");
+    @CsvSource({"bash,complete -F", "zsh,compdef", "powershell,Register-ArgumentCompleter"})
+    void completion_printsTheScriptOfTheShell(String shell, String expected) {
+        assertThat(out("completion", shell)).contains(expected).contains("mesh __complete");
     }
 }
