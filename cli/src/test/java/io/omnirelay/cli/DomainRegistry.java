@@ -1,6 +1,4 @@
 package io.omnirelay.cli;
-import io.meshkit.domain.query.ReadMemory;
-import io.meshkit.v1.SimulateMutationsRequest;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -12,6 +10,7 @@ import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.query.QueryResult;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.v1.Binding;
@@ -23,6 +22,7 @@ import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.LogEntry;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.SeedAccessRequest;
+import io.meshkit.v1.SimulateMutationsRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

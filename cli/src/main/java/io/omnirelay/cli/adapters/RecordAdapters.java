@@ -102,7 +102,6 @@ public final class RecordAdapters {
             // Action policies, which restrict changes, come last so that they cannot block the rest of the import.
             POLICY);
 
-
     private RecordAdapters() {}
 
     /** Returns the names of the lists in a file. */

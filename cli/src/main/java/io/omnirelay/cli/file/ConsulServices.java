@@ -48,6 +48,7 @@ final class ConsulServices {
     private static final Pattern HCL = Pattern.compile("(?m)^\\s*services?\\s*(=\\s*\\[?\\s*)?\\{");
 
     private final List<Peer> peers = new ArrayList<>();
+    private final List<String> unavailableIds = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final Set<String> notes = new LinkedHashSet<>();
 
@@ -63,7 +64,8 @@ final class ConsulServices {
      *
      * @param nodeAddress the host to use for services without an address; may be empty
      */
-    static Optional<List<Peer>> read(TextFile file, String nodeAddress, Consumer<String> notes) {
+    static Optional<List<Peer>> read(
+            TextFile file, String nodeAddress, Consumer<String> notes, Consumer<String> onUnavailable) {
         ConsulServices services = new ConsulServices(nodeAddress);
         try (Reader head = file.reader();
                 Reader fullReader = file.reader()) {
@@ -107,6 +109,7 @@ final class ConsulServices {
         }
         notes.accept(file.name() + " has Consul services, which become peers without leases");
         services.notes.forEach(notes);
+        services.unavailableIds.forEach(onUnavailable);
         return Optional.of(services.peers);
     }
 
@@ -238,6 +241,7 @@ final class ConsulServices {
                 .setRegion(text(node, "datacenter"));
         String unavailableReason = unavailableReason(entry);
         if (!unavailableReason.isEmpty()) {
+            unavailableIds.add(peer.getId());
             notes.add(peer.getId() + " is " + unavailableReason + " in Consul, and is not imported");
             notes.add("previously imported peers are not changed; to stop traffic to one, run: omnirelay mesh"
                     + " peers cordon ID");

@@ -41,6 +41,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,7 @@ public final class KeyValueExport implements AutoCloseable {
     private final String prefix;
     private final Consumer<String> notes;
     private final SortedMap<String, Entry> entries = new TreeMap<>();
-    private final Spool values = new Spool(StringValue.getDefaultInstance());
+    private final Spool values = new Spool();
     private final List<String> problems = new ArrayList<>();
 
     /** The selected keys of Consul, with their prefix. */
@@ -87,9 +88,9 @@ public final class KeyValueExport implements AutoCloseable {
      * A selected key.
      *
      * @param key with its prefix
-     * @param position that of its value in {@code values}
+     * @param value reads it from {@code values}
      */
-    private record Entry(String key, long position) {}
+    private record Entry(String key, Supplier<Message> value) {}
 
     /** A text document whose content is in {@code values}. */
     private record Document(String name, ConfigFormat format, Entry entry) {}
@@ -263,7 +264,7 @@ public final class KeyValueExport implements AutoCloseable {
             problems.add(fullKey + " has a value that is not UTF-8 text");
             return;
         }
-        Entry entry = new Entry(key, values.add(StringValue.of(text)));
+        Entry entry = new Entry(key, values.keep(StringValue.of(text)));
         if (entries.put(keySuffix.replaceFirst("^/+", ""), entry) != null) {
             problems.add(fullKey + " differs from another key only by its slashes");
         }
@@ -273,7 +274,7 @@ public final class KeyValueExport implements AutoCloseable {
     }
 
     private String valueOf(Entry entry) {
-        return ((StringValue) values.get(entry.position())).getValue();
+        return ((StringValue) entry.value().get()).getValue();
     }
 
     private @Nullable SpringConsulKey springKeyOf(Entry entry) {

@@ -15,24 +15,29 @@ import io.omnirelay.transport.internal.formats.LimitingReader.TooLargeException;
 import io.omnirelay.transport.internal.formats.TextLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one or more files. Each file is parsed once, and its records wait in a {@link Spool} for each kind.
+ * The records of one or more files. Each file is parsed once, and its records wait in a {@link Spool}.
  * Only the record names, and the clusters, which must be sorted by dependency, stay in memory.
  */
 final class RecordFiles implements Records {
     private final List<RecordAdapter> selectedKinds;
     private final String nodeAddress;
     private final Consumer<String> notes;
-    private final Map<RecordAdapter, Spool> spools = new HashMap<>();
+    private final Spool spool = new Spool();
+    private final Map<RecordAdapter, List<Supplier<Message>>> records = new HashMap<>();
+    private final Set<String> unavailablePeers = new HashSet<>();
     private final Map<RecordAdapter, Map<String, Location>> locations = new HashMap<>();
     private final List<Cluster> clusters = new ArrayList<>();
     private @Nullable String limitedExport;
@@ -59,7 +64,7 @@ final class RecordFiles implements Records {
      */
     void add(TextFile text) {
         try (text) {
-            ConsulServices.read(text, nodeAddress, notes)
+            ConsulServices.read(text, nodeAddress, notes, unavailablePeers::add)
                     .ifPresentOrElse(peers -> addConsulPeers(text.name(), peers), () -> addMeshFile(text));
         } catch (TooLargeException e) {
             throw OversizedMessages.unreadable(text.name(), String.valueOf(e.getMessage()));
@@ -125,8 +130,8 @@ final class RecordFiles implements Records {
         if (record instanceof Cluster cluster) {
             clusters.add(cluster);
         } else if (isSelected) {
-            var unused = spools.computeIfAbsent(kind, unusedKind -> new Spool(kind.prototype()))
-                    .add(StorableConfig.convertIfNeeded(record, notes));
+            records.computeIfAbsent(kind, unusedKind -> new ArrayList<>())
+                    .add(spool.keep(StorableConfig.convertIfNeeded(record, notes)));
         }
     }
 
@@ -165,6 +170,11 @@ final class RecordFiles implements Records {
     }
 
     @Override
+    public boolean leavesOut(RecordAdapter kind, String name) {
+        return kind == RecordAdapters.PEER && unavailablePeers.contains(name);
+    }
+
+    @Override
     public Optional<String> limitedExport() {
         return Optional.ofNullable(limitedExport);
     }
@@ -183,12 +193,11 @@ final class RecordFiles implements Records {
         if (kind == RecordAdapters.CLUSTER) {
             return clusters.stream().allMatch(sink);
         }
-        Spool spool = spools.get(kind);
-        return spool == null || spool.forEach(sink);
+        return records.getOrDefault(kind, List.of()).stream().map(Supplier::get).allMatch(sink);
     }
 
     @Override
     public void close() {
-        spools.values().forEach(Spool::close);
+        spool.close();
     }
 }

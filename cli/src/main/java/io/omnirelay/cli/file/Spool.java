@@ -1,57 +1,51 @@
 package io.omnirelay.cli.file;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import io.omnirelay.internal.files.TemporaryFile;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.LinkOption;
 import java.nio.file.StandardOpenOption;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps any number of messages of one type, so that the input from which they were parsed is read only once. Beyond a
- * few megabytes they move to a temporary file that only its owner can read. The system removes that file even if the
- * process is killed, which matters because config documents contain passwords. Not thread-safe.
+ * Keeps any number of messages for later. Beyond some megabytes they go to a temporary file that only its owner can read.
+ * The system removes that file even if the process is killed, which matters because config documents contain passwords.
+ * Messages are added by one thread, and may be read by any.
  */
-final class Spool implements AutoCloseable {
-    private static final int MEMORY_BYTES_MAX = 8 << 20;
-    private static final int BUFFER_BYTES = 1 << 16;
-
-    private final Message prototype;
-
-    /** The messages that follow those in the file, each after its length. */
-    private final ByteString.Output newest = ByteString.newOutput(BUFFER_BYTES);
+public final class Spool implements AutoCloseable {
+    private static final int MEMORY_BYTES_MAX = 24 << 20;
 
     private @Nullable Overflow overflow;
+    private long memoryBytes;
     private long fileBytes;
 
     private record Overflow(TemporaryFile file, FileChannel reader) {}
 
-    Spool(Message prototype) {
-        this.prototype = prototype;
-    }
-
-    /** Adds a message, and returns its position for {@link #get}. */
-    long add(Message message) {
-        long position = fileBytes + newest.size();
+    /** Returns what reads the message again, until the spool is closed. */
+    public Supplier<Message> keep(Message message) {
+        Parser<? extends Message> parser = message.getParserForType();
+        byte[] bytes = message.toByteArray();
+        int size = bytes.length;
+        if (memoryBytes + size <= MEMORY_BYTES_MAX) {
+            memoryBytes += size;
+            return () -> parse(parser, bytes);
+        }
         try {
-            message.writeDelimitedTo(newest);
-            if (newest.size() > MEMORY_BYTES_MAX) {
-                newest.writeTo(overflow().file().output());
-                fileBytes += newest.size();
-                newest.reset();
-            }
+            Overflow target = overflow();
+            target.file().output().write(bytes);
+            long position = fileBytes;
+            fileBytes += size;
+            return () -> parse(parser, read(target.reader(), position, size));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return position;
     }
 
     private Overflow overflow() throws IOException {
@@ -68,63 +62,28 @@ final class Spool implements AutoCloseable {
         return overflow;
     }
 
-    Message get(long position) {
+    private static byte[] read(FileChannel file, long position, int size) {
+        ByteBuffer bytes = ByteBuffer.allocate(size);
         try {
-            return next(CodedInputStream.newInstance(new Bytes(position)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Passes the messages to the sink in the order of their addition. Returns false as soon as the sink does. */
-    boolean forEach(Predicate<Message> sink) {
-        CodedInputStream in = CodedInputStream.newInstance(new Bytes(0), BUFFER_BYTES);
-        try {
-            while (!in.isAtEnd()) {
-                if (!sink.test(next(in))) {
-                    return false;
+            while (bytes.hasRemaining()) {
+                if (file.read(bytes, position + bytes.position()) < 0) {
+                    throw new EOFException("a temporary file was truncated");
                 }
             }
-            return true;
+            return bytes.array();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Message next(CodedInputStream in) throws IOException {
-        // The parser of the input has already limited the depth and the size.
+    private static Message parse(Parser<? extends Message> parser, byte[] bytes) {
+        CodedInputStream in = CodedInputStream.newInstance(bytes);
+        // The parser of the input has already limited the depth.
         in.setRecursionLimit(Integer.MAX_VALUE);
-        in.resetSizeCounter();
-        Message.Builder message = prototype.newBuilderForType();
-        in.readMessage(message, ExtensionRegistryLite.getEmptyRegistry());
-        return message.build();
-    }
-
-    /** The bytes from a position on. Each instance has its own position, so that readings may overlap. */
-    private final class Bytes extends InputStream {
-        private long position;
-
-        Bytes(long position) {
-            this.position = position;
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
-            int count;
-            if (position < fileBytes) {
-                count = overflow().reader().read(ByteBuffer.wrap(target, offset, length), position);
-            } else {
-                ByteString rest = newest.toByteString().substring((int) (position - fileBytes));
-                count = rest.isEmpty() ? -1 : rest.newInput().read(target, offset, length);
-            }
-            position += Math.max(0, count);
-            return count;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        try {
+            return parser.parseFrom(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

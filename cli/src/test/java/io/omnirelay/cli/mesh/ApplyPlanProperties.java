@@ -39,9 +39,12 @@ class ApplyPlanProperties {
                 String files = new FileSet(random).text();
                 story += files + "\n";
                 String options = random.nextInt(4) == 0 ? "--prune --override operator" : "--prune";
-                check(registry, verb -> registry.cli(directory)
-                        .reading(files.getBytes(StandardCharsets.UTF_8))
-                        .run(("mesh " + verb + " -f - --set team " + options).split(" ")), story + options);
+                check(
+                        registry,
+                        verb -> registry.cli(directory)
+                                .reading(files.getBytes(StandardCharsets.UTF_8))
+                                .run(("mesh " + verb + " -f - --set team " + options).split(" ")),
+                        story + options);
             }
         } finally {
             DurableFiles.deleteTree(directory);
@@ -117,23 +120,61 @@ class ApplyPlanProperties {
             List<String> clusters = new ArrayList<>();
             list("clusters", "c", name -> {
                 String fields = "id: %s, region: r, owners: [o], state: %s, dependencies: [%s]"
-                        .formatted(name, any("passive", "passive", "passive", "passive", "passive", "maintenance", "active"), reference(clusters, "c"));
+                        .formatted(
+                                name,
+                                any("passive", "passive", "passive", "passive", "passive", "maintenance", "active"),
+                                reference(clusters, "c"));
                 clusters.add(name);
                 return fields;
             });
-            List<String> peers = list("peers", "p", name -> "id: %s, clusterId: '%s', zone: %s, adminState: %s"
-                    .formatted(name, reference(clusters, "c"), any("a", "b"), any("active", "active", "cordoned", "drained")));
-            int shards = list("shards", "s", name -> "namespace: n, shardId: %s, ownerNodeId: '%s', capacityHint: %s"
-                            .formatted(name, reference(peers, "p"), any("0", "2")))
+            List<String> peers = list(
+                    "peers",
+                    "p",
+                    name -> "id: %s, clusterId: '%s', zone: %s, adminState: %s"
+                            .formatted(
+                                    name,
+                                    reference(clusters, "c"),
+                                    any("a", "b"),
+                                    any("active", "active", "cordoned", "drained")));
+            int shards = list(
+                            "shards",
+                            "s",
+                            name -> "namespace: n, shardId: %s, ownerNodeId: '%s', capacityHint: %s"
+                                    .formatted(name, reference(peers, "p"), any("0", "2")))
                     .size();
             text.append(any("", "quotas: [{namespace: n, shardsMax: " + Math.max(1, shards) + "}]\n"));
             text.append(any("", "rebalancePolicies: [{namespace: n, mode: " + any("manual", "automatic") + "}]\n"));
-            list("config", "d", name -> "name: " + name + any(", document: {a: 1}", ", text: {content: \"a\\nb\\n\"}", ", text: {format: yaml, content: \"a: 1\\n\"}"));
-            text.append("services: [{name: always, retries: ").append(any("0", "1")).append("}]\n");
-            List<String> roles = list("roles", "r", name -> "name: %s, permissions: [{scope: %s}]".formatted(name, any("read", "operate")));
-            list("bindings", "b", name -> "id: %s, principal: %s, role: %s"
-                    .formatted(name, any("x", "y"), Stream.of(reference(roles, "r"), "mesh.read").filter(role -> !role.isEmpty()).findFirst().orElseThrow()));
-            text.append(any("", "", "policies: [{id: a, verbs: [" + any("DeleteShard", "PutService", "UpdatePeer") + "], requiredApprovals: 1}]\n"));
+            list(
+                    "config",
+                    "d",
+                    name -> "name: " + name
+                            + any(
+                                    ", document: {a: 1}",
+                                    ", text: {content: \"a\\nb\\n\"}",
+                                    ", text: {format: yaml, content: \"a: 1\\n\"}"));
+            text.append("services: [{name: always, retries: ")
+                    .append(any("0", "1"))
+                    .append("}]\n");
+            List<String> roles = list(
+                    "roles",
+                    "r",
+                    name -> "name: %s, permissions: [{scope: %s}]".formatted(name, any("read", "operate")));
+            list(
+                    "bindings",
+                    "b",
+                    name -> "id: %s, principal: %s, role: %s"
+                            .formatted(
+                                    name,
+                                    any("x", "y"),
+                                    Stream.of(reference(roles, "r"), "mesh.read")
+                                            .filter(role -> !role.isEmpty())
+                                            .findFirst()
+                                            .orElseThrow()));
+            text.append(any(
+                    "",
+                    "",
+                    "policies: [{id: a, verbs: [" + any("DeleteShard", "PutService", "UpdatePeer")
+                            + "], requiredApprovals: 1}]\n"));
             return text.toString();
         }
 
@@ -141,7 +182,9 @@ class ApplyPlanProperties {
             List<String> names = new ArrayList<>(List.of(prefix + 0, prefix + 1, prefix + 2));
             Collections.shuffle(names, random);
             names.removeIf(_ -> random.nextInt(3) == 0);
-            text.append(names.stream().map(name -> "{" + fields.apply(name) + "}").collect(Collectors.joining(", ", key + ": [", "]\n")));
+            text.append(names.stream()
+                    .map(name -> "{" + fields.apply(name) + "}")
+                    .collect(Collectors.joining(", ", key + ": [", "]\n")));
             return names;
         }
 

@@ -7,6 +7,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.SimulateMutationsRequest;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -51,8 +52,10 @@ class ApplyPlanTest extends ApplyFixture {
         diffAndApply("clusters: [{id: old, region: r, owners: [o], state: active}]\nconfig: [{name: c}]");
         String next = "config: [{name: c, document: {rps: 2}}]";
 
-        assertThat(refused("diff" + SET, next, ErrorCode.PRECONDITION_FAILED).out()).contains("failed: cluster old");
-        assertThat(refused("apply" + SET, next, ErrorCode.PRECONDITION_FAILED).err()).contains("Nothing was applied");
+        assertThat(refused("diff" + SET, next, ErrorCode.PRECONDITION_FAILED).out())
+                .contains("failed: cluster old");
+        assertThat(refused("apply" + SET, next, ErrorCode.PRECONDITION_FAILED).err())
+                .contains("Nothing was applied");
     }
 
     @Test
@@ -84,7 +87,8 @@ class ApplyPlanTest extends ApplyFixture {
         diffAndApply("clusters: [{id: c, region: r, owners: [o]}]\n"
                 + list("peers", "id: p#, clusterId: c", 10)
                 + list("shards", "namespace: n, shardId: s#, ownerNodeId: p#", 10));
-        assertThat(diffAndApply("clusters: [{id: c, region: r, owners: [o]}]").lines()).hasSize(20);
+        assertThat(diffAndApply("clusters: [{id: c, region: r, owners: [o]}]").lines())
+                .hasSize(20);
     }
 
     @Test
@@ -102,7 +106,8 @@ class ApplyPlanTest extends ApplyFixture {
 
     @Test
     void moreRecordsThanTheLimit_areRefusedBeforeAnyIsCreated() {
-        assertThat(refused("import", list("config", "name: c#", 10_001), ErrorCode.LIMIT_EXCEEDED).err())
+        assertThat(refused("import", list("config", "name: c#", 10_001), ErrorCode.LIMIT_EXCEEDED)
+                        .err())
                 .contains("no room for 10001 more", "10000");
     }
 
@@ -110,8 +115,23 @@ class ApplyPlanTest extends ApplyFixture {
     void renameThatOverfillsTheInventory_saysThatOldNamesCount() {
         String name = "x".repeat(120);
         diffAndApply(shards("s" + name, 2_200));
-        assertThat(refused("diff" + SET, shards("t" + name, 2_200), ErrorCode.LIMIT_EXCEEDED).err())
+        assertThat(refused("diff" + SET, shards("t" + name, 2_200), ErrorCode.LIMIT_EXCEEDED)
+                        .err())
                 .contains("the 2200 old names count together with the new ones");
+    }
+
+    @Test
+    void consulInstanceThatIsCritical_isNotPruned() throws IOException {
+        String instance =
+                "{'Node': {'Node': 'host-%s', 'Address': '127.0.0.1'}, 'Service': {'ID': 'cart', 'Service': 'cart',"
+                        + " 'Port': 80}, 'Checks': [{'Status': '%s'}]}";
+        for (String status : List.of("passing", "critical")) {
+            String json = ("[" + instance + ", " + instance + "]")
+                    .formatted("a", "passing", "b", status)
+                    .replace('\'', '"');
+            assertThat(mesh("apply" + SET + " -f " + file("health.json", json))).doesNotContain("removed");
+        }
+        assertThat(mesh("peers list")).contains("host-a.cart", "host-b.cart");
     }
 
     @Test

@@ -88,7 +88,8 @@ class ShardServiceProperties {
         long trialMoves = 4 * (sickCount + world.corruptShards.size())
                 + 2L * (recentCrashCount + world.crashCount) * (world.crashDelayMsByShard.isEmpty() ? 1 : shardCount);
         assertThat((long) world.moveCount).as("the moves at the end").isLessThanOrEqualTo(trialMoves);
-        // A worker that has died unnoticed can be assigned its share, which stays with the holders and is assigned back.
+        // A worker that has died unnoticed can be assigned its share, which stays with the holders and is assigned
+        // back.
         assertThat((long) world.registry.moveCount)
                 .as("the changes of owners at the end")
                 .isLessThanOrEqualTo(trialMoves + (long) world.crashCount * shardCount);

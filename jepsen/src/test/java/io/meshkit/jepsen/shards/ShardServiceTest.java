@@ -93,7 +93,9 @@ class ShardServiceTest {
 
     @Test
     void startThatHangsBeyondItsLease_isReportedUnderTheNextOne() {
-        SimWorker sick = world.worker("sick").with(worker -> worker.health = Health.HANGS).start();
+        SimWorker sick = world.worker("sick")
+                .with(worker -> worker.health = Health.HANGS)
+                .start();
         world.createShards(NAMESPACE, 1);
         world.passSeconds(60);
         sick.process.pause(12_000);

@@ -1,18 +1,18 @@
 package io.meshkit.domain;
-import io.meshkit.domain.rpc.RpcRule;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.DecodedCommand;
 import io.meshkit.domain.kernel.EntryApplier;
-import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.rpc.Requests;
-import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.query.ReadMemory;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** Answers one SimulateMutations request with the handlers that apply log entries. Not thread-safe. */
 final class MutationSimulation {
     /** Preparing other mutations can issue secrets, call other regions, or take long. */
-    private static final Pattern ALLOWED_RPCS = Pattern.compile("\\w+Peer|(Create|Update|Delete)Cluster|(Upsert|Delete)Shard"
-            + "|(Put|Delete)(Config|Quota|Service|Role|(Rebalance|Issuing|Action)Policy)|(Grant|Revoke)Access");
+    private static final Pattern ALLOWED_RPCS =
+            Pattern.compile("\\w+Peer|(Create|Update|Delete)Cluster|(Upsert|Delete)Shard"
+                    + "|(Put|Delete)(Config|Quota|Service|Role|(Rebalance|Issuing|Action)Policy)|(Grant|Revoke)Access");
 
     /** An estimate of the heap for the keys and the index rows of one mutation. */
     private static final int MUTATION_BYTES = 768;
@@ -38,7 +39,8 @@ final class MutationSimulation {
     private static final TreeMap<String, Message> PROTOTYPES_BY_RPC = new TreeMap<>();
 
     static {
-        for (FieldDescriptor field : Command.getDescriptor().getOneofs().getFirst().getFields()) {
+        for (FieldDescriptor field :
+                Command.getDescriptor().getOneofs().getFirst().getFields()) {
             Message prototype = (Message) Command.getDefaultInstance().getField(field);
             if (ALLOWED_RPCS.matcher(Requests.rpcName(prototype)).matches() && RpcRule.of(prototype) != null) {
                 PROTOTYPES_BY_RPC.put(Requests.rpcName(prototype), prototype);
@@ -52,7 +54,10 @@ final class MutationSimulation {
     private final ReadMemory memory;
 
     MutationSimulation(
-            EntryApplier applier, DomainLimits limits, Function<Message, DecodedCommand<?>> toCommand, ReadMemory memory) {
+            EntryApplier applier,
+            DomainLimits limits,
+            Function<Message, DecodedCommand<?>> toCommand,
+            ReadMemory memory) {
         this.applier = applier;
         this.limits = limits;
         this.toCommand = toCommand;
@@ -61,7 +66,8 @@ final class MutationSimulation {
 
     SimulateMutationsResponse.Builder run(SimulateMutationsRequest request) {
         SimulateMutationsResponse.Builder response = SimulateMutationsResponse.newBuilder();
-        long[] countsBefore = RecordKinds.ALL.stream().mapToLong(applier::recordCount).toArray();
+        long[] countsBefore =
+                RecordKinds.ALL.stream().mapToLong(applier::recordCount).toArray();
         for (int i = 0; i < request.getMutationsCount(); i++) {
             long bytesBefore = applier.changedBytes();
             ErrorDetail refusal = evaluate(parse(request, i));
@@ -80,8 +86,8 @@ final class MutationSimulation {
             if (applier.recordCount(kind) > countsBefore[i] && added > kind.countMax(limits) - countsBefore[i]) {
                 response.setExceededLimit(Errors.of(
                         ErrorCode.LIMIT_EXCEEDED,
-                        "the registry has no room for " + added + " more " + Errors.plural(kind.name()) + "; its limit is "
-                                + kind.countMax(limits),
+                        "the registry has no room for " + added + " more " + Errors.plural(kind.name())
+                                + "; its limit is " + kind.countMax(limits),
                         "Add fewer records, or delete those that are no longer needed."));
             }
         }

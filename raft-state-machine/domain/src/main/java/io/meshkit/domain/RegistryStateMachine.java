@@ -1,8 +1,4 @@
 package io.meshkit.domain;
-import io.meshkit.domain.query.ReadMemory;
-import java.util.function.Function;
-import io.meshkit.v1.SimulateMutationsResponse;
-import io.meshkit.v1.SimulateMutationsRequest;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessGate;
@@ -14,6 +10,7 @@ import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.leadership.Fencing;
 import io.meshkit.domain.policies.PolicyGate;
+import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Operations;
@@ -30,9 +27,12 @@ import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.LogEntry;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.SimulateMutationsRequest;
+import io.meshkit.v1.SimulateMutationsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,10 +163,16 @@ public final class RegistryStateMachine {
      * @param toCommand makes the command that a request would become, or throws why the node would refuse it
      */
     public SimulateMutationsResponse.Builder simulate(
-            StoreView view, SimulateMutationsRequest request, Function<Message, Command> toCommand, long nowMs, ReadMemory memory) {
+            StoreView view,
+            SimulateMutationsRequest request,
+            Function<Message, Command> toCommand,
+            long nowMs,
+            ReadMemory memory) {
         EntryApplier applier = new EntryApplier(
                 view, environment, RegistryStateMachine::checkFencing, new AccessGate(), new PolicyGate(), nowMs, 0, 0);
-        return new MutationSimulation(applier, environment.limits(), toCommand.andThen(RegistryStateMachine::toRequest), memory).run(request);
+        return new MutationSimulation(
+                        applier, environment.limits(), toCommand.andThen(RegistryStateMachine::toRequest), memory)
+                .run(request);
     }
 
     /** Returns an applier for use outside the log: it bypasses the apply thread's caches, and has term and index 0. */

@@ -1,8 +1,4 @@
 package io.meshkit.server.api;
-import io.meshkit.storage.StoreView;
-import java.util.function.Function;
-import io.meshkit.v1.SimulateMutationsResponse;
-import io.meshkit.v1.SimulateMutationsRequest;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
@@ -24,14 +20,18 @@ import io.meshkit.server.security.access.Denials;
 import io.meshkit.server.security.admission.ConnectionBurst;
 import io.meshkit.server.security.admission.TurnQueue;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.SimulateMutationsRequest;
+import io.meshkit.v1.SimulateMutationsResponse;
 import io.omnirelay.transport.WireForm;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +139,11 @@ public final class Mutations {
             StoreView view, SimulateMutationsRequest request, Principal caller, Deadline deadline) {
         Function<Message, Command> toCommand = mutation -> {
             Message valid = RequestValidator.validate(mutation, _ -> Optional.empty());
-            Command command = buildCommand(rpcs.preprocessorOf(valid.getClass()).preprocess(valid, caller).request(), caller);
+            Command command = buildCommand(
+                    rpcs.preprocessorOf(valid.getClass())
+                            .preprocess(valid, caller)
+                            .request(),
+                    caller);
             requireFeatureLevel(command, deadline);
             return command;
         };

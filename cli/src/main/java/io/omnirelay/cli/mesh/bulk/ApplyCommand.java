@@ -20,6 +20,7 @@ import picocli.CommandLine.ParentCommand;
             "Peers that have a lease and the owners of held shards belong to processes, and are kept, as are the",
             "states that operators have set, such as cordons. Kept differences are marked with !.",
             "A record is refused if the file would undo a later change to it, such as the revocation of a binding.",
+            "If any record would be refused, nothing is written.",
             "Records that are not in the files are unchanged, unless --prune removes them."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.

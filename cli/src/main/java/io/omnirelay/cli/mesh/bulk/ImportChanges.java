@@ -1,5 +1,4 @@
 package io.omnirelay.cli.mesh.bulk;
-import java.util.stream.Stream;
 
 import io.omnirelay.cli.ops.imports.Difference;
 import io.omnirelay.cli.ops.imports.ImportResult;
@@ -10,6 +9,7 @@ import io.omnirelay.transport.internal.formats.Mapping;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Formats the changes of an import, and the differences that an apply keeps, as diff-style text or as JSON. */
 final class ImportChanges {
@@ -35,7 +35,9 @@ final class ImportChanges {
             } else {
                 text.append("    ~ ").append(difference.field()).append(":\n");
                 // Only line feeds end the lines of a diff.
-                Stream.of(lines.split("\n")).skip(2).forEach(line -> text.append("      ").append(line).append('\n'));
+                Stream.of(lines.split("\n"))
+                        .skip(2)
+                        .forEach(line -> text.append("      ").append(line).append('\n'));
             }
         }
         return text.toString();

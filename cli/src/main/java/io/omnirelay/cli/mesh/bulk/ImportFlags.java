@@ -4,26 +4,16 @@ import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
-import io.omnirelay.cli.mesh.services.RoleNotes;
 import io.omnirelay.cli.ops.imports.ApplyOptions;
-import io.omnirelay.cli.ops.imports.ApplyRules;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
 import io.omnirelay.cli.ops.imports.ImportSummary;
 import io.omnirelay.cli.ops.imports.Planner.OnExisting;
-import io.omnirelay.cli.ops.imports.NamedSet;
-import io.omnirelay.cli.ops.imports.RecordClient;
-import io.omnirelay.cli.ops.imports.WriteRules;
-import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +25,6 @@ import picocli.CommandLine.Option;
 @IgnoredOptions("--consistency")
 final class ImportFlags {
     private static final Duration RECORD_TIMEOUT_DEFAULT = Duration.ofSeconds(60);
-
 
     @Option(
             names = "--concurrency",
@@ -105,7 +94,8 @@ final class ImportFlags {
         Streams streams = mesh.streams();
         String id = importId == null ? UUID.randomUUID().toString() : importId;
         try (Records records = job.source().get();
-                Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT).requiringSupportedQuorum()) {
+                Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)
+                        .requiringSupportedQuorum()) {
             return new ImportJob(session, streams, mesh.global().format(), records, action)
                     .run(job, options(job.description(), id), id, concurrency);
         }

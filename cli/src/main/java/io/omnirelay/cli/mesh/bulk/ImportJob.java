@@ -1,29 +1,22 @@
 package io.omnirelay.cli.mesh.bulk;
-import io.omnirelay.cli.adapters.RecordAdapters;
+
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.FailoverMode;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
 import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
-import java.util.HashSet;
-import java.util.function.Consumer;
-import io.meshkit.v1.FailoverMode;
-import io.meshkit.v1.Cluster;
-import java.util.TreeSet;
-import io.meshkit.v1.Peer;
-import java.util.Set;
-import io.omnirelay.cli.output.Progress;
-import io.omnirelay.cli.mesh.services.RoleNotes;
-import io.omnirelay.cli.doctor.FailoverChecks;
+import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Interrupt;
-import io.meshkit.v1.MutationOptions;
-import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.file.Records;
-import org.jspecify.annotations.Nullable;
-
+import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
+import io.omnirelay.cli.mesh.services.RoleNotes;
 import io.omnirelay.cli.ops.imports.ApplyOptions;
 import io.omnirelay.cli.ops.imports.ApplyRules;
 import io.omnirelay.cli.ops.imports.ImportResult;
+import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
 import io.omnirelay.cli.ops.imports.ImportSummary;
 import io.omnirelay.cli.ops.imports.NamedSet;
 import io.omnirelay.cli.ops.imports.Plan;
@@ -31,7 +24,14 @@ import io.omnirelay.cli.ops.imports.PlanRun;
 import io.omnirelay.cli.ops.imports.Planner;
 import io.omnirelay.cli.ops.imports.RecordClient;
 import io.omnirelay.cli.ops.imports.WriteRules;
-import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One run of {@code mesh diff}, {@code apply} or {@code import}: it computes the plan, and prints it or carries it out. */
 final class ImportJob {
@@ -109,7 +109,8 @@ final class ImportJob {
                         set.settle(result.kind(), result.name());
                     }
                 };
-                if (!carryOut(plan, new PlanRun(client, planner, options, id, concurrency, summary, onResult), set, id)) {
+                if (!carryOut(
+                        plan, new PlanRun(client, planner, options, id, concurrency, summary, onResult), set, id)) {
                     return summary;
                 }
             }

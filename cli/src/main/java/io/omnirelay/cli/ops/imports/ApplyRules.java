@@ -1,5 +1,4 @@
 package io.omnirelay.cli.ops.imports;
-import io.omnirelay.cli.ops.imports.WriteRules.Kept;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -9,6 +8,7 @@ import io.meshkit.v1.Shard;
 import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.Owner;
 import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.ops.imports.WriteRules.Kept;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

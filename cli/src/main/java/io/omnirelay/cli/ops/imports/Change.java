@@ -1,16 +1,17 @@
 package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Message;
 import io.meshkit.domain.rpc.Requests;
-import io.omnirelay.cli.ops.imports.WriteRules.Kept;
 import io.meshkit.v1.ErrorDetail;
-import io.omnirelay.cli.adapters.Reference;
-import java.util.function.Supplier;
 import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.adapters.RecordAdapter;
-import com.google.protobuf.Message;
+import io.omnirelay.cli.adapters.Reference;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
+import io.omnirelay.cli.ops.imports.WriteRules.Kept;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The creation, update or removal of one record.
@@ -74,12 +75,15 @@ record Change(
             // Most requests that create a record would silently overwrite one.
             return phase == Phase.WRITE
                     ? List.of(Requests.withOptions(
-                            kind.createRequest(target), MutationOptions.newBuilder().setIfNoneMatch("*").build()))
+                            kind.createRequest(target),
+                            MutationOptions.newBuilder().setIfNoneMatch("*").build()))
                     : kind.stateChangesAfterCreation(target);
         }
         Message current = kind.withoutServerFields(stored.get());
         return phase == Phase.WRITE
-                ? Stream.concat(Stream.ofNullable(kind.updateRequest(target, current)), kind.earlyStateChanges(target, current).stream())
+                ? Stream.concat(
+                                Stream.ofNullable(kind.updateRequest(target, current)),
+                                kind.earlyStateChanges(target, current).stream())
                         .toList()
                 : kind.lateStateChanges(target, current);
     }
@@ -100,7 +104,8 @@ record Change(
     }
 
     ImportResult result(Outcome outcome) {
-        return new ImportResult(kind, name, outcome, null, outcome == Outcome.CHANGED ? differences() : List.of(), kept);
+        return new ImportResult(
+                kind, name, outcome, null, outcome == Outcome.CHANGED ? differences() : List.of(), kept);
     }
 
     ImportResult failed(ErrorDetail error) {

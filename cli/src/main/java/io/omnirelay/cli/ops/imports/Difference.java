@@ -1,9 +1,9 @@
 package io.omnirelay.cli.ops.imports;
-import com.google.gson.JsonParser;
-import io.omnirelay.cli.output.UnifiedDiff;
 
+import com.google.gson.JsonParser;
 import com.google.protobuf.Message;
 import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.UnifiedDiff;
 import io.omnirelay.transport.internal.formats.JsonNodeParser;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.omnirelay.cli.ops.imports;
-import io.meshkit.api.ErrorCode;
 
-import com.google.protobuf.Message;
-import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.ops.imports.WriteRules.Kept;

@@ -1,5 +1,4 @@
 package io.omnirelay.cli.ops.imports;
-import java.util.function.Predicate;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
@@ -14,7 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /** Counts the outcomes of an import's records, keeps its failures, and formats both as text or JSON. Thread-safe. */
 public final class ImportSummary {

@@ -1,9 +1,10 @@
 package io.omnirelay.cli.ops.imports;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
-import java.util.Deque;
-import java.util.ArrayDeque;
+
 import com.google.protobuf.Message;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Runs several calls at once, and handles their results in order, on the caller's thread. Not thread-safe. */
 final class InFlight {

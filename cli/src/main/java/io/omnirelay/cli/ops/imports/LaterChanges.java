@@ -1,10 +1,10 @@
 package io.omnirelay.cli.ops.imports;
-import io.meshkit.v1.ErrorDetail;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.output.Names;
@@ -28,7 +28,8 @@ final class LaterChanges {
     private LaterChanges() {}
 
     /** Returns an error if the record is missing because someone has deleted it. */
-    static CompletableFuture<Optional<ErrorDetail>> checkNotDeleted(RecordClient client, RecordAdapter adapter, Message record) {
+    static CompletableFuture<Optional<ErrorDetail>> checkNotDeleted(
+            RecordClient client, RecordAdapter adapter, Message record) {
         return client.history(adapter, record, 1).thenApply(entries -> {
             for (AuditEntry entry : entries) {
                 if (isDecision(entry)
@@ -86,8 +87,9 @@ final class LaterChanges {
 
     private static Optional<ErrorDetail> undoesDecision(String change, AuditEntry entry) {
         return Optional.of(RegistryException.precondition(
-                "the file would undo a later decision: " + change + " by " + entry.getActor() + " at "
-                        + Names.format(entry.getTime()) + "; update the file, or add --override operator",
-                "").detail());
+                        "the file would undo a later decision: " + change + " by " + entry.getActor() + " at "
+                                + Names.format(entry.getTime()) + "; update the file, or add --override operator",
+                        "")
+                .detail());
     }
 }

@@ -1,12 +1,9 @@
 package io.omnirelay.cli.ops.imports;
-import java.util.function.Supplier;
-import java.util.Objects;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
-import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.Owner;
@@ -21,13 +18,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -97,8 +92,9 @@ public final class NamedSet {
             departedNames.put(
                     kind,
                     inventory.names(kind).stream()
-                            .filter(name ->
-                                    !names.contains(name) && !foreignRecords.contains(new Reference(kind.kind(), name)) && !records.leavesOut(kind, name))
+                            .filter(name -> !names.contains(name)
+                                    && !foreignRecords.contains(new Reference(kind.kind(), name))
+                                    && !records.leavesOut(kind, name))
                             .toList());
             inventory.add(kind, names);
         }
@@ -141,10 +137,11 @@ public final class NamedSet {
                 }
             }
             while (!remaining.isEmpty()) {
-                Set<Reference> referenced =
-                        remaining.stream().flatMap(change -> change.oldReferences().stream()).collect(Collectors.toSet());
-                Map<Boolean, List<Change>> parts =
-                        remaining.stream().collect(Collectors.partitioningBy(change -> referenced.contains(change.reference())));
+                Set<Reference> referenced = remaining.stream()
+                        .flatMap(change -> change.oldReferences().stream())
+                        .collect(Collectors.toSet());
+                Map<Boolean, List<Change>> parts = remaining.stream()
+                        .collect(Collectors.partitioningBy(change -> referenced.contains(change.reference())));
                 List<Change> free = Objects.requireNonNull(parts.get(false));
                 removals.addAll(free.isEmpty() ? remaining : free);
                 remaining = free.isEmpty() ? List.of() : Objects.requireNonNull(parts.get(true));
@@ -157,7 +154,8 @@ public final class NamedSet {
         Supplier<Message> record = stored.get(name);
         String reason;
         if (stored.isHidden(name)) {
-            reason = "it does not exist, or this credential may not read it; the set stops tracking it, so delete it by hand if it exists";
+            reason =
+                    "it does not exist, or this credential may not read it; the set stops tracking it, so delete it by hand if it exists";
         } else if (record == null) {
             return false;
         } else if (!FieldOwners.setOf(record.get()).equals(apply.set())) {
@@ -200,9 +198,12 @@ public final class NamedSet {
 
     /** Returns true if records may be removed now. */
     boolean mayPrune(ImportSummary summary, Consumer<ImportResult> onResult) {
-        // A removal that has failed says nothing about the others, but another record may be a removed one's replacement.
-        if (!hasStoppedPruning && summary.hasFailed(result -> !namesToPrune(result.kind()).contains(result.name()))) {
-            notes.accept((summary.count(Outcome.REMOVED) == 0 ? "nothing is" : "nothing more is") + " pruned, because another record has failed");
+        // A removal that has failed says nothing about the others, but another record may be a removed one's
+        // replacement.
+        if (!hasStoppedPruning
+                && summary.hasFailed(result -> !namesToPrune(result.kind()).contains(result.name()))) {
+            notes.accept((summary.count(Outcome.REMOVED) == 0 ? "nothing is" : "nothing more is")
+                    + " pruned, because another record has failed");
             hasStoppedPruning = true;
         }
         if (!hasStoppedPruning) {

@@ -1,26 +1,28 @@
 package io.omnirelay.cli.ops.imports;
+
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.adapters.Reference;
+import io.omnirelay.cli.file.Records;
+import io.omnirelay.cli.file.Spool;
 import io.omnirelay.cli.ops.imports.Change.Phase;
 import io.omnirelay.cli.ops.imports.Change.Step;
+import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.function.Function;
-import java.util.function.Consumer;
-import io.meshkit.v1.ErrorDetail;
-import io.meshkit.domain.catalog.RecordKinds;
 import java.util.HashSet;
-import io.omnirelay.cli.adapters.Reference;
-import java.util.Set;
-import io.meshkit.v1.MutationOptions;
-import java.util.Objects;
-import java.util.Map;
-import java.util.ArrayList;
-import io.omnirelay.cli.adapters.RecordAdapter;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import io.omnirelay.cli.file.Records;
-import io.omnirelay.cli.adapters.RecordAdapters;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that make the registry match the files, in an order in which the registry accepts them. {@code mesh diff}
@@ -71,7 +73,10 @@ public final class Plan implements AutoCloseable {
         if (set != null) {
             changes.addAll(set.removals(read));
         }
-        steps = changes.stream().flatMap(Change::steps).sorted(Comparator.comparingInt(Plan::stage).thenComparing(Step::phase)).toList();
+        steps = changes.stream()
+                .flatMap(Change::steps)
+                .sorted(Comparator.comparingInt(Plan::stage).thenComparing(Step::phase))
+                .toList();
         dropRefused(findOrder(new PlanCheck(client, options, changes)), failed, onResult);
     }
 
@@ -100,7 +105,8 @@ public final class Plan implements AutoCloseable {
         int next = 0;
         for (; next < steps.size(); next++) {
             Step step = steps.get(next);
-            if (refused.contains(step) || postponedRecords.contains(step.change().reference())) {
+            if (refused.contains(step)
+                    || postponedRecords.contains(step.change().reference())) {
                 postponedRecords.add(step.change().reference());
                 postponed.add(new Step(step.change(), step.phase(), round));
             } else if (passedStage >= 0 && stage(step) > passedStage) {
@@ -132,7 +138,9 @@ public final class Plan implements AutoCloseable {
                 }
             }
         }
-        steps = steps.stream().filter(step -> !refused.contains(step.change().reference())).toList();
+        steps = steps.stream()
+                .filter(step -> !refused.contains(step.change().reference()))
+                .toList();
     }
 
     List<Step> steps() {

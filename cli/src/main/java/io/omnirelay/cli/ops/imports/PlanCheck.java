@@ -1,23 +1,24 @@
 package io.omnirelay.cli.ops.imports;
-import io.omnirelay.cli.ops.imports.Change.Phase;
-import io.omnirelay.cli.ops.imports.Change.Step;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.meshkit.v1.SimulatedMutation;
-import java.util.HashMap;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import io.meshkit.v1.ErrorDetail;
-import io.omnirelay.cli.adapters.Reference;
-import java.util.TreeMap;
-import io.meshkit.v1.MutationOptions;
-import java.util.Map;
-import java.util.ArrayList;
-import io.meshkit.api.RegistryException;
-import io.meshkit.api.ErrorCode;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
 import io.omnirelay.cli.adapters.RecordAdapters;
-import java.util.stream.Stream;
+import io.omnirelay.cli.adapters.Reference;
+import io.omnirelay.cli.ops.imports.Change.Phase;
+import io.omnirelay.cli.ops.imports.Change.Step;
+import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Asks the registry which steps of a plan it would refuse. A plan that does not fit into one request is simulated in
@@ -36,7 +37,8 @@ final class PlanCheck {
         this.options = options;
         for (Change change : changes) {
             if (change.outcome() != Outcome.CHANGED) {
-                addedRecords.merge(change.kind().kind().name(), change.outcome() == Outcome.CREATED ? 1L : -1L, Long::sum);
+                addedRecords.merge(
+                        change.kind().kind().name(), change.outcome() == Outcome.CREATED ? 1L : -1L, Long::sum);
             }
         }
     }
@@ -87,17 +89,21 @@ final class PlanCheck {
     }
 
     /** Adds steps, by their position in the plan, while they fit. Returns the position of the first that is left. */
-    private int fill(Map<Integer, List<SimulatedMutation>> part, List<Step> steps, int from, Dependencies dependencies) {
+    private int fill(
+            Map<Integer, List<SimulatedMutation>> part, List<Step> steps, int from, Dependencies dependencies) {
         long bytes = 0;
         for (int next = from; next < steps.size(); next++) {
             Map<Integer, List<SimulatedMutation>> added = new HashMap<>();
             for (Deque<Integer> needed = new ArrayDeque<>(List.of(next)); !needed.isEmpty(); ) {
                 int position = needed.remove();
                 if (!part.containsKey(position) && !added.containsKey(position)) {
-                    List<SimulatedMutation> mutations =
-                            steps.get(position).requests().stream().map(RecordClient::simulated).toList();
+                    List<SimulatedMutation> mutations = steps.get(position).requests().stream()
+                            .map(RecordClient::simulated)
+                            .toList();
                     added.put(position, mutations);
-                    bytes += mutations.stream().mapToInt(mutation -> mutation.getSerializedSize() + 4).sum();
+                    bytes += mutations.stream()
+                            .mapToInt(mutation -> mutation.getSerializedSize() + 4)
+                            .sum();
                     if (from > 0) {
                         dependencies.of(position).forEach(needed::add);
                     }
@@ -125,10 +131,13 @@ final class PlanCheck {
                 if (change.kind() == RecordAdapters.POLICY) {
                     policies.add(i);
                 } else if (change.kind() != RecordAdapters.SHARD) {
-                    byRecord.computeIfAbsent(change.reference(), unused -> new ArrayList<>()).add(i);
+                    byRecord.computeIfAbsent(change.reference(), unused -> new ArrayList<>())
+                            .add(i);
                 }
                 for (Reference reference : change.oldReferences()) {
-                    byOldReference.computeIfAbsent(reference, unused -> new ArrayList<>()).add(i);
+                    byOldReference
+                            .computeIfAbsent(reference, unused -> new ArrayList<>())
+                            .add(i);
                 }
             }
         }
@@ -139,11 +148,13 @@ final class PlanCheck {
             List<Reference> records = new ArrayList<>(change.newReferences());
             records.add(change.reference());
             if (change.kind() == RecordAdapters.SHARD) {
-                records.add(new Reference(RecordAdapters.QUOTA.kind(), change.name().split("/", 2)[0]));
+                records.add(
+                        new Reference(RecordAdapters.QUOTA.kind(), change.name().split("/", 2)[0]));
                 records.add(new Reference(RecordAdapters.QUOTA.kind(), "*"));
             }
-            List<Integer> referrers =
-                    step.phase() == Phase.WRITE ? List.of() : byOldReference.getOrDefault(change.reference(), List.of());
+            List<Integer> referrers = step.phase() == Phase.WRITE
+                    ? List.of()
+                    : byOldReference.getOrDefault(change.reference(), List.of());
             return Stream.concat(
                             Stream.of(policies, referrers),
                             records.stream().map(record -> byRecord.getOrDefault(record, List.of())))

@@ -1,33 +1,34 @@
 package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.rpc.Requests;
+import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.adapters.Reference;
 import io.omnirelay.cli.ops.imports.Change.Phase;
 import io.omnirelay.cli.ops.imports.Change.Step;
-import java.util.Optional;
-import java.util.HexFormat;
-import java.security.MessageDigest;
-import io.omnirelay.transport.internal.DeterministicBytes;
+import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
 import io.omnirelay.internal.secrets.Sha256;
-import io.meshkit.domain.kernel.Etags;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
+import io.omnirelay.transport.internal.DeterministicBytes;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
-import io.omnirelay.cli.adapters.Reference;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
-import java.util.Set;
-import io.meshkit.v1.MutationOptions;
-import java.util.Objects;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
-import io.omnirelay.cli.adapters.RecordAdapter;
-import io.meshkit.api.RegistryException;
-import io.meshkit.api.ErrorCode;
-import com.google.protobuf.Message;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import io.omnirelay.cli.adapters.RecordAdapters;
-import org.jspecify.annotations.Nullable;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out a {@link Plan}, with several steps in flight at once. It skips records whose dependencies have failed, and
@@ -41,7 +42,8 @@ public final class PlanRun {
     private static final Set<ErrorCode> UNAVAILABLE_CODES = EnumSet.of(
             ErrorCode.NO_LEADER, ErrorCode.NO_QUORUM, ErrorCode.LEADERSHIP_LOST, ErrorCode.DEADLINE_EXCEEDED);
 
-    private static final Set<ErrorCode> CONFLICT_CODES = EnumSet.of(ErrorCode.REVISION_MISMATCH, ErrorCode.ALREADY_EXISTS);
+    private static final Set<ErrorCode> CONFLICT_CODES =
+            EnumSet.of(ErrorCode.REVISION_MISMATCH, ErrorCode.ALREADY_EXISTS);
 
     /** The number of attempts to update a record that is changed concurrently. */
     private static final int ATTEMPTS_MAX = 5;
@@ -95,7 +97,8 @@ public final class PlanRun {
 
     private void runGroup(List<Step> group) {
         // Clusters may depend on one another.
-        boolean isConcurrent = group.size() > 1 && concurrency > 1 && group.getFirst().change().kind() != RecordAdapters.CLUSTER;
+        boolean isConcurrent =
+                group.size() > 1 && concurrency > 1 && group.getFirst().change().kind() != RecordAdapters.CLUSTER;
         List<Step> overtaken = new ArrayList<>();
         send(group, isConcurrent ? concurrency : 1, "", isConcurrent ? overtaken : null);
         send(overtaken, 1, "-again", null);
@@ -106,7 +109,8 @@ public final class PlanRun {
         InFlight calls = new InFlight();
         for (Step step : steps) {
             Change change = step.change();
-            if (step.phase() == Phase.SET_STATE && (failed.contains(change.reference()) || finished.contains(change.reference()))) {
+            if (step.phase() == Phase.SET_STATE
+                    && (failed.contains(change.reference()) || finished.contains(change.reference()))) {
                 continue;
             }
             List<Message> requests = step.requests();
@@ -120,7 +124,9 @@ public final class PlanRun {
             }
             calls.add(send(step, requests, idSuffix, 1), call -> {
                 ImportResult result = await(change, call);
-                if (refused != null && (result.hasCode(ErrorCode.PRECONDITION_FAILED) || result.hasCode(ErrorCode.LIMIT_EXCEEDED))) {
+                if (refused != null
+                        && (result.hasCode(ErrorCode.PRECONDITION_FAILED)
+                                || result.hasCode(ErrorCode.LIMIT_EXCEEDED))) {
                     refused.add(step);
                 } else {
                     report(step, result);
@@ -131,10 +137,12 @@ public final class PlanRun {
     }
 
     /** The future has the result if that differs from the plan's. */
-    private CompletableFuture<Optional<ImportResult>> send(Step step, List<Message> requests, String idSuffix, int attempt) {
+    private CompletableFuture<Optional<ImportResult>> send(
+            Step step, List<Message> requests, String idSuffix, int attempt) {
         Change change = step.change();
         Supplier<Message> stored = change.stored();
-        boolean isConditional = step.phase() == Phase.REMOVE || (step.phase() == Phase.WRITE && planner.updatesConditionally());
+        boolean isConditional =
+                step.phase() == Phase.REMOVE || (step.phase() == Phase.WRITE && planner.updatesConditionally());
         String etag = stored != null && isConditional ? Etags.etagOf(RecordAdapter.meta(stored.get())) : "";
         CompletableFuture<?> chain = CompletableFuture.completedFuture(null);
         for (Message request : requests) {
@@ -149,19 +157,28 @@ public final class PlanRun {
             if (file == null && code == ErrorCode.NOT_FOUND) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
-            return file != null && step.phase() == Phase.WRITE && CONFLICT_CODES.contains(code) && attempt < ATTEMPTS_MAX
-                    ? planner.decideAgain(change.kind(), file.get()).thenCompose(decision -> sendAgain(change, decision, idSuffix, attempt + 1))
+            return file != null
+                            && step.phase() == Phase.WRITE
+                            && CONFLICT_CODES.contains(code)
+                            && attempt < ATTEMPTS_MAX
+                    ? planner.decideAgain(change.kind(), file.get())
+                            .thenCompose(decision -> sendAgain(change, decision, idSuffix, attempt + 1))
                     : CompletableFuture.failedFuture(failure);
         });
     }
 
-    private CompletableFuture<Optional<ImportResult>> sendAgain(Change planned, Planner.Decision decision, String idSuffix, int attempt) {
+    private CompletableFuture<Optional<ImportResult>> sendAgain(
+            Change planned, Planner.Decision decision, String idSuffix, int attempt) {
         finished.add(planned.reference());
         Change change = decision.change();
         if (change == null) {
             return CompletableFuture.completedFuture(Optional.ofNullable(decision.result()));
         }
-        return send(new Step(change, Phase.WRITE, 0), change.steps().flatMap(step -> step.requests().stream()).toList(), idSuffix, attempt)
+        return send(
+                        new Step(change, Phase.WRITE, 0),
+                        change.steps().flatMap(step -> step.requests().stream()).toList(),
+                        idSuffix,
+                        attempt)
                 .thenApply(result -> result.or(() -> Optional.of(change.result(change.outcome()))));
     }
 
@@ -176,14 +193,18 @@ public final class PlanRun {
         return options.toBuilder()
                 .mergeFrom(Requests.options(request))
                 .setIfMatch(etag)
-                .setRequestId(LaterChanges.REQUEST_ID_PREFIX + HexFormat.of().formatHex(digest.digest(), 0, 16) + idSuffix)
+                .setRequestId(
+                        LaterChanges.REQUEST_ID_PREFIX + HexFormat.of().formatHex(digest.digest(), 0, 16) + idSuffix)
                 .build();
     }
 
     private ImportResult await(Change change, CompletableFuture<Optional<ImportResult>> call) {
-        var unused = CompletableFuture.anyOf(call.exceptionally(failure -> Optional.empty()), stopSignal).join();
+        var unused = CompletableFuture.anyOf(call.exceptionally(failure -> Optional.empty()), stopSignal)
+                .join();
         try {
-            return call.isDone() ? RecordClient.await(call).orElseGet(() -> change.result(change.outcome())) : change.result(Outcome.UNANSWERED);
+            return call.isDone()
+                    ? RecordClient.await(call).orElseGet(() -> change.result(change.outcome()))
+                    : change.result(Outcome.UNANSWERED);
         } catch (RegistryException e) {
             return change.failed(e.detail());
         }

@@ -1,26 +1,28 @@
 package io.omnirelay.cli.ops.imports;
-import io.omnirelay.cli.ops.imports.WriteRules.Kept;
-import java.util.Optional;
-import java.util.function.Function;
-import io.omnirelay.cli.file.StorableConfig;
-import io.meshkit.v1.RecordMeta;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
-import io.meshkit.v1.ErrorDetail;
-import io.meshkit.domain.catalog.RecordKinds;
-import java.util.function.Supplier;
-import java.util.Objects;
-import java.util.ArrayList;
-import io.omnirelay.cli.output.Json;
-import io.omnirelay.cli.adapters.RecordAdapter;
-import io.meshkit.api.RegistryException;
-import io.meshkit.api.ErrorCode;
+
 import com.google.protobuf.Message;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.RecordMeta;
+import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.file.Records;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
+import io.omnirelay.cli.file.Spool;
+import io.omnirelay.cli.file.StorableConfig;
+import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.ops.imports.WriteRules.Kept;
+import io.omnirelay.cli.output.Json;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the records of the files with the registry's, and decides what to change. It writes nothing. */
 public final class Planner {
@@ -42,7 +44,11 @@ public final class Planner {
 
     /** @param precondition throws a {@link RegistryException} for a record that must not be sent */
     public Planner(
-            RecordClient client, OnExisting onExisting, WriteRules rules, String changeTicket, Consumer<Message> precondition) {
+            RecordClient client,
+            OnExisting onExisting,
+            WriteRules rules,
+            String changeTicket,
+            Consumer<Message> precondition) {
         this.client = client;
         this.onExisting = onExisting;
         this.rules = rules;
@@ -52,7 +58,11 @@ public final class Planner {
 
     /** Returns the changes in the order of the files, and reports the other records. */
     List<Change> changes(
-            Records records, Function<RecordAdapter, StoredRecords> storedRecords, Spool spool, int concurrency, Consumer<ImportResult> onResult) {
+            Records records,
+            Function<RecordAdapter, StoredRecords> storedRecords,
+            Spool spool,
+            int concurrency,
+            Consumer<ImportResult> onResult) {
         List<Change> changes = new ArrayList<>();
         InFlight calls = new InFlight();
         records.forEach((kind, record) -> {
@@ -74,7 +84,8 @@ public final class Planner {
 
     /** Decides again, because the record has changed since it was read. */
     CompletableFuture<Decision> decideAgain(RecordAdapter kind, Message record) {
-        return client.get(kind, record).thenCompose(stored -> decide(kind, record, () -> stored, message -> () -> message));
+        return client.get(kind, record)
+                .thenCompose(stored -> decide(kind, record, () -> stored, message -> () -> message));
     }
 
     /** Returns true if an update must fail when the record has changed since it was read. */
@@ -84,12 +95,17 @@ public final class Planner {
 
     /** @param keep is called before this method returns */
     private CompletableFuture<Decision> decide(
-            RecordAdapter kind, Message record, @Nullable Supplier<Message> stored, Function<Message, Supplier<Message>> keep) {
+            RecordAdapter kind,
+            Message record,
+            @Nullable Supplier<Message> stored,
+            Function<Message, Supplier<Message>> keep) {
         String name = RecordKinds.nameOf(record);
         Decision decision;
         try {
             precondition.accept(record);
-            decision = stored == null ? forMissing(kind, name, record, keep) : forExisting(kind, name, record, stored, keep);
+            decision = stored == null
+                    ? forMissing(kind, name, record, keep)
+                    : forExisting(kind, name, record, stored, keep);
         } catch (RegistryException e) {
             decision = new Decision(null, ImportResult.failed(kind, name, e.detail()));
         }
@@ -104,24 +120,34 @@ public final class Planner {
                 .orElseGet(() -> new Decision(change, null)));
     }
 
-    private Decision forMissing(RecordAdapter kind, String name, Message record, Function<Message, Supplier<Message>> keep) {
+    private Decision forMissing(
+            RecordAdapter kind, String name, Message record, Function<Message, Supplier<Message>> keep) {
         if (!rules.mayCreate(record)) {
             return unchanged(kind, name, Outcome.SKIPPED, rules.skipCreation(record));
         }
         Supplier<Message> file = keep.apply(record);
         Message created = rules.forCreation(record);
-        return new Decision(new Change(kind, name, file, null, created.equals(record) ? file : keep.apply(created), List.of()), null);
+        return new Decision(
+                new Change(kind, name, file, null, created.equals(record) ? file : keep.apply(created), List.of()),
+                null);
     }
 
     private Decision forExisting(
-            RecordAdapter kind, String name, Message record, Supplier<Message> stored, Function<Message, Supplier<Message>> keep) {
+            RecordAdapter kind,
+            String name,
+            Message record,
+            Supplier<Message> stored,
+            Function<Message, Supplier<Message>> keep) {
         Message storedRecord = stored.get();
         Message current = kind.withoutServerFields(storedRecord);
         WriteRules.Target target = rules.target(kind, record, storedRecord, current);
         Message desired = target.desired();
         if (desired.equals(current) || equalsWhenExported(desired, current)) {
             return unchanged(
-                    kind, name, target.isForeign() && !target.kept().isEmpty() ? Outcome.SKIPPED : Outcome.UNCHANGED, target.kept());
+                    kind,
+                    name,
+                    target.isForeign() && !target.kept().isEmpty() ? Outcome.SKIPPED : Outcome.UNCHANGED,
+                    target.kept());
         }
         // If only the state differs, and an interrupted import has left it so, finish the job.
         boolean resumes = isUnfinished(storedRecord) && kind.updateRequest(desired, current) == null;
@@ -129,7 +155,8 @@ public final class Planner {
             case FAIL -> throw alreadyExists(Difference.between(current, desired));
             case SKIP -> unchanged(kind, name, Outcome.SKIPPED, target.kept());
             case UPDATE ->
-                new Decision(new Change(kind, name, keep.apply(record), stored, keep.apply(desired), target.kept()), null);
+                new Decision(
+                        new Change(kind, name, keep.apply(record), stored, keep.apply(desired), target.kept()), null);
         };
     }
 

@@ -1,13 +1,4 @@
 package io.omnirelay.cli.ops.imports;
-import io.meshkit.domain.rpc.Requests;
-import io.meshkit.api.internal.ListResponses;
-import io.meshkit.v1.ReadInfo;
-import io.meshkit.v1.SimulateMutationsResponse;
-import io.meshkit.v1.SimulateMutationsRequest;
-import io.meshkit.v1.SimulatedMutation;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletionException;
-import io.meshkit.v1.ErrorDetail;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -17,20 +8,27 @@ import io.grpc.ServiceDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RegistryServices;
+import io.meshkit.api.internal.ListResponses;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.ReadInfo;
 import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RebalanceServiceGrpc;
+import io.meshkit.v1.SimulateMutationsRequest;
+import io.meshkit.v1.SimulateMutationsResponse;
+import io.meshkit.v1.SimulatedMutation;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.common.CallerRights;
 import io.omnirelay.cli.common.Session;
@@ -41,6 +39,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -130,11 +130,15 @@ public final class RecordClient {
     }
 
     static SimulatedMutation simulated(Message request) {
-        return SimulatedMutation.newBuilder().setRpc(Requests.rpcName(request)).setRequest(request.toByteString()).build();
+        return SimulatedMutation.newBuilder()
+                .setRpc(Requests.rpcName(request))
+                .setRequest(request.toByteString())
+                .build();
     }
 
     /** Asks what the registry would refuse. */
-    SimulateMutationsResponse simulate(List<SimulatedMutation> mutations, Map<String, Long> addedRecords, MutationOptions options) {
+    SimulateMutationsResponse simulate(
+            List<SimulatedMutation> mutations, Map<String, Long> addedRecords, MutationOptions options) {
         return (SimulateMutationsResponse) await(call(SimulateMutationsRequest.newBuilder()
                 .addAllMutations(mutations)
                 .putAllAddedRecords(addedRecords)
@@ -159,7 +163,8 @@ public final class RecordClient {
         }
         return cause instanceof RegistryException registryError
                 ? registryError.detail()
-                : RegistryException.detail(ErrorCode.INTERNAL, String.valueOf(cause), "").build();
+                : RegistryException.detail(ErrorCode.INTERNAL, String.valueOf(cause), "")
+                        .build();
     }
 
     private CompletableFuture<Message> call(Message request) {
@@ -211,7 +216,8 @@ public final class RecordClient {
             if (count >= recordsMax) {
                 return false;
             }
-            isLimited |= ((ReadInfo) page.getField(page.getDescriptorForType().findFieldByName("read_info"))).getLimited();
+            isLimited |=
+                    ((ReadInfo) page.getField(page.getDescriptorForType().findFieldByName("read_info"))).getLimited();
             for (Object record : ListResponses.records(page)) {
                 consumer.accept((Message) record);
                 count++;

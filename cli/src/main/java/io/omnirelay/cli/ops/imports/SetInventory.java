@@ -1,7 +1,4 @@
 package io.omnirelay.cli.ops.imports;
-import io.meshkit.v1.SimulateMutationsResponse;
-import java.util.Map;
-import java.util.List;
 
 import com.google.protobuf.ListValue;
 import com.google.protobuf.Message;
@@ -13,15 +10,16 @@ import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.SimulateMutationsResponse;
 import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * The config document {@code SET.applyset}, which lists the names of a set's records by kind, like the parent object of
@@ -93,7 +91,10 @@ final class SetInventory {
     }
 
     boolean hasChanged() {
-        return !lists.build().equals(stored.getDocument().toBuilder().removeFields(GENERATION).build());
+        return !lists.build()
+                .equals(stored.getDocument().toBuilder()
+                        .removeFields(GENERATION)
+                        .build());
     }
 
     /** As {@link #save}, but also writes unchanged lists, so that an apply which has read them earlier cannot save. */
@@ -102,7 +103,8 @@ final class SetInventory {
                 ? options.toBuilder().setIfMatch(Etags.etagOf(stored.getMeta()))
                 : options.toBuilder().setIfNoneMatch("*");
         try {
-            stored = ((ConfigMutationResponse) RecordClient.await(client.send(writeRequest(), conditional.build()))).getConfig();
+            stored = ((ConfigMutationResponse) RecordClient.await(client.send(writeRequest(), conditional.build())))
+                    .getConfig();
         } catch (RegistryException e) {
             throw e.code() == ErrorCode.REVISION_MISMATCH || e.code() == ErrorCode.ALREADY_EXISTS
                     ? changedConcurrently(set)
@@ -113,7 +115,8 @@ final class SetInventory {
     /** Throws if the registry would refuse {@link #write}. */
     void checkWrite() {
         try {
-            SimulateMutationsResponse response = client.simulate(List.of(RecordClient.simulated(writeRequest())), Map.of(), options);
+            SimulateMutationsResponse response =
+                    client.simulate(List.of(RecordClient.simulated(writeRequest())), Map.of(), options);
             if (response.containsRefusals(0)) {
                 throw new RegistryException(response.getRefusalsOrThrow(0));
             }
@@ -124,8 +127,13 @@ final class SetInventory {
 
     private Message writeRequest() {
         Struct.Builder document = lists.clone()
-                .putFields(GENERATION, Value.newBuilder().setNumberValue((double) stored.getMeta().getVersion() + 1).build());
-        ConfigDocument.Builder desired = stored.toBuilder().setName(documentName()).setDocument(document);
+                .putFields(
+                        GENERATION,
+                        Value.newBuilder()
+                                .setNumberValue((double) stored.getMeta().getVersion() + 1)
+                                .build());
+        ConfigDocument.Builder desired =
+                stored.toBuilder().setName(documentName()).setDocument(document);
         desired.getMetaBuilder().putLabels(FieldOwners.INVENTORY_LABEL, set);
         return Objects.requireNonNull(RecordAdapters.CONFIG.updateRequest(desired.build(), stored));
     }
@@ -140,8 +148,8 @@ final class SetInventory {
     private ConfigDocument read() {
         ConfigDocument document;
         try {
-            document = (ConfigDocument)
-                    RecordClient.await(client.get(RecordAdapters.CONFIG, RecordAdapters.CONFIG.recordNamed(documentName())));
+            document = (ConfigDocument) RecordClient.await(
+                    client.get(RecordAdapters.CONFIG, RecordAdapters.CONFIG.recordNamed(documentName())));
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.NOT_FOUND) {
                 return ConfigDocument.getDefaultInstance();
@@ -158,7 +166,6 @@ final class SetInventory {
         }
         return document;
     }
-
 
     private static RegistryException changedConcurrently(String set) {
         return RegistryException.of(

@@ -1,16 +1,18 @@
 package io.omnirelay.cli.ops.imports;
-import java.util.HashMap;
-import java.util.EnumSet;
-import io.meshkit.domain.catalog.RecordKinds;
-import java.util.HashSet;
-import java.util.function.Supplier;
-import java.util.Set;
-import java.util.Map;
-import io.omnirelay.cli.adapters.RecordAdapter;
-import io.meshkit.api.RegistryException;
-import io.meshkit.api.ErrorCode;
+
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
+import io.omnirelay.cli.file.Spool;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The registry's versions of some records of one kind. Many are read from a list, and a few one by one. */
@@ -20,7 +22,8 @@ final class StoredRecords {
     /** Listing is about this many times as fast for each record, so a longer list is not read to its end. */
     private static final int LISTED_PER_NAME_MAX = 10;
 
-    private static final Set<ErrorCode> BAD_NAME_CODES = EnumSet.of(ErrorCode.INVALID_REQUEST, ErrorCode.LIMIT_EXCEEDED);
+    private static final Set<ErrorCode> BAD_NAME_CODES =
+            EnumSet.of(ErrorCode.INVALID_REQUEST, ErrorCode.LIMIT_EXCEEDED);
 
     private final Map<String, Supplier<Message>> found = new HashMap<>();
     private final Set<String> hidden = new HashSet<>();

@@ -40,7 +40,6 @@ public sealed class WriteRules permits ApplyRules {
         return false;
     }
 
-
     /** Returns true if a record that someone has deleted is refused. An import exists to add records, but not rights. */
     boolean keepsDeleted(RecordAdapter adapter) {
         return !overridesOperator && adapter.kind().affectsAccess();

@@ -1,5 +1,4 @@
 package io.meshkit.client.internal.calls;
-import io.meshkit.v1.TransactionServiceGrpc;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -16,6 +15,7 @@ import io.meshkit.v1.RevokeAccessRequest;
 import io.meshkit.v1.ScrubServiceGrpc;
 import io.meshkit.v1.SettingsServiceGrpc;
 import io.meshkit.v1.SnapshotServiceGrpc;
+import io.meshkit.v1.TransactionServiceGrpc;
 import io.meshkit.v1.TransportServiceGrpc;
 import io.meshkit.v1.WatchRequest;
 import java.util.Set;
@@ -44,7 +44,8 @@ public enum RegionTarget {
             ProbeServiceGrpc.SERVICE_NAME,
             ExperimentServiceGrpc.SERVICE_NAME,
             ReplicationServiceGrpc.SERVICE_NAME);
-    private static final Set<String> PRIMARY_SERVICES = Set.of(LeaseServiceGrpc.SERVICE_NAME, TransactionServiceGrpc.SERVICE_NAME);
+    private static final Set<String> PRIMARY_SERVICES =
+            Set.of(LeaseServiceGrpc.SERVICE_NAME, TransactionServiceGrpc.SERVICE_NAME);
     private static final Pattern HOME_RPCS = Pattern.compile("Token|Certificate|Approval"
             + "|/(Join|ApproveMutation|RejectMutation|GetServiceStatus|ReportConfig|GetConfigStatus)$");
     private static final Set<String> HOME_KINDS =

@@ -213,7 +213,12 @@ public final class EntryApplier {
         ErrorDetail restoreError = evaluator.checkNotRestoring(request.handler());
         return restoreError != null
                 ? evaluator.rejected(restoreError)
-                : evaluator.decide(request, Requests.options(request.operation()), Budget.forOperation(request.operation(), true)).outcome();
+                : evaluator
+                        .decide(
+                                request,
+                                Requests.options(request.operation()),
+                                Budget.forOperation(request.operation(), true))
+                        .outcome();
     }
 
     /** Returns about how many bytes of old and new records the commands so far have changed. */

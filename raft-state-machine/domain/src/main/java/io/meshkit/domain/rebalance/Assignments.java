@@ -154,7 +154,9 @@ final class Assignments {
             return "it had no owner";
         }
         String eviction = snapshot.owners().eligibility(shard.owner()).evictionReason();
-        if (eviction != null && snapshot.nodeInfo(shard.owner()).leaseTtlMs() == 0 && snapshot.owners().departures().hasCrashed(shard.owner())) {
+        if (eviction != null
+                && snapshot.nodeInfo(shard.owner()).leaseTtlMs() == 0
+                && snapshot.owners().departures().hasCrashed(shard.owner())) {
             return "the lease of worker " + shard.owner() + " has expired";
         }
         if (eviction != null) {

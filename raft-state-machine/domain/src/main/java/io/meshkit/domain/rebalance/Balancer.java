@@ -1,7 +1,7 @@
 package io.meshkit.domain.rebalance;
-import io.meshkit.domain.shards.ShardFailures;
 
 import io.meshkit.domain.placement.Locality;
+import io.meshkit.domain.shards.ShardFailures;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePolicy;
 import java.util.ArrayList;

@@ -1,5 +1,4 @@
 package io.meshkit.domain.rebalance;
-import java.util.function.Predicate;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.StateRows;
@@ -22,6 +21,7 @@ import io.meshkit.v1.RebalanceProposal;
 import io.meshkit.v1.RebalanceStatus;
 import io.meshkit.v1.SimulatedLoad;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -255,7 +255,9 @@ public final class Rebalancing {
         Predicate<String> isTried = id -> trials.isOnTrial(id) && (triesNewWorkers || trials.isDistrusted(id));
         List<RebalanceMove> moves = balancer.balance(movesMax, id -> !isTried.test(id) || trials.admit(id)).stream()
                 .map(move -> isTried.test(move.getToNodeId())
-                        ? move.toBuilder().setReason("the new owner is on trial with one shard").build()
+                        ? move.toBuilder()
+                                .setReason("the new owner is on trial with one shard")
+                                .build()
                         : move)
                 .toList();
         return RebalanceProposal.newBuilder()
