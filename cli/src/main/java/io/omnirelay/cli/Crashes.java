@@ -17,7 +17,7 @@ final class Crashes implements Thread.UncaughtExceptionHandler {
     private static final int RESERVE_BYTES = 256 << 10;
 
     /** For when there is no memory even to build a message. */
-    private final byte[] fallback = "error: INTERNAL: omnirelay ran out of memory\n".getBytes(StandardCharsets.UTF_8);
+    private final byte[] fallback = "error: INTERNAL: the command ran out of memory\n".getBytes(StandardCharsets.UTF_8);
 
     private final Thread mainThread = Thread.currentThread();
     private final Runtime runtime = Runtime.getRuntime();

@@ -88,7 +88,7 @@ public final class Main implements HelpPageWriter {
 
     /** The commands for which corrupt data is the result that they look for, and not a failure. */
     private static final Set<String> DAMAGE_CHECKS =
-            Set.of("omnirelay mesh audit verify", "omnirelay mesh backup status", "omnirelay mesh backup verify");
+            Set.of("mesh audit verify", "mesh backup status", "mesh backup verify");
 
     private static Map<Class<?>, List<Class<?>>> children() {
         Map<Class<?>, List<Class<?>>> children = new HashMap<>(MeshSubcommands.NESTED_COMMANDS);
@@ -400,8 +400,8 @@ public final class Main implements HelpPageWriter {
                 detail = OptionNames.replaceFieldWithOption(detail, command);
             }
             int exitCode = ErrorPrinter.print(detail, json, streams);
-            boolean isFinding =
-                    registryError.code() == ErrorCode.CORRUPTION && DAMAGE_CHECKS.contains(command.qualifiedName());
+            boolean isFinding = registryError.code() == ErrorCode.CORRUPTION
+                    && DAMAGE_CHECKS.contains(command.qualifiedName().replaceFirst("^\\S+ ", ""));
             return isFinding ? 1 : exitCode;
         }
         IOException ioError = e instanceof IOException ioException
@@ -424,11 +424,11 @@ public final class Main implements HelpPageWriter {
         return switch (cause) {
             case OutOfMemoryError e ->
                 internal(
-                        "omnirelay ran out of memory: " + e.getMessage(),
+                        "the command ran out of memory: " + e.getMessage(),
                         "Give it more, for example with OMNIRELAY_JAVA_OPTS=-Xmx1g, or give it less input at a time.");
             case StackOverflowError e ->
                 internal(
-                        "omnirelay ran out of stack space",
+                        "the command ran out of stack space",
                         "Give it more, for example with OMNIRELAY_JAVA_OPTS=-Xss8m. " + DEBUG_HINT);
             default ->
                 internal(

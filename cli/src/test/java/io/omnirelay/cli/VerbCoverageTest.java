@@ -10,6 +10,7 @@ import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Scrub;
 import io.meshkit.v1.StartScrubResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
@@ -78,6 +79,9 @@ class VerbCoverageTest {
                                     sample.path().equals("mesh events") ? 3 : 0);
                 }
             }
+            cli.reading("apiVersion: meshkit.io/v1\nkind: Mesh\npeers: [{id: p, zone: z}]"
+                            .getBytes(StandardCharsets.UTF_8))
+                    .run("mesh", "diff", "-");
             BY_OPTION.forEach(line -> cli.run(line.split(" ")));
             registry.calls().forEach(call -> reached.add(call.method()));
             Stream.of("ListRegions", "WhoAmI")

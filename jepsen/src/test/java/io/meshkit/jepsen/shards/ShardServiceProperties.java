@@ -22,6 +22,7 @@ class ShardServiceProperties {
     /** Later, only the trial of a sick worker, or of a quarantined shard, may interrupt a shard. */
     private static final int INTERRUPTION_SECONDS = 60;
 
+    private static final int SEARCH_ROUNDS_MAX = 8;
     private static final int SETTLE_SECONDS = 1_500;
     private static final int OBSERVED_SECONDS = 300;
     private static final int OPERATOR_SECONDS = 30;
@@ -67,6 +68,9 @@ class ShardServiceProperties {
                 .max()
                 .orElse(0);
 
+        // Each round of the search for a shard that crashes its workers needs a start.
+        int startsMax = world.crashCauses.isEmpty() ? 2 : SEARCH_ROUNDS_MAX;
+
         world.resetCounts();
         pass(world, SETTLE_SECONDS - OBSERVED_SECONDS, isAmbiguous);
         world.crashCount = 0;
@@ -74,7 +78,7 @@ class ShardServiceProperties {
         int recentCrashCount = world.crashCount;
         assertThat(world.idleSecondsMax())
                 .as("the longest idle time after the faults")
-                .isLessThan((isAmbiguous ? 3 : 1) * (RECOVERY_SECONDS + 2 * startSecondsMax));
+                .isLessThan((isAmbiguous ? 3 : 1) * (RECOVERY_SECONDS + startsMax * startSecondsMax));
 
         world.resetCounts();
         pass(world, OBSERVED_SECONDS, isAmbiguous);
@@ -86,6 +90,7 @@ class ShardServiceProperties {
                 .count();
         // A trial moves one shard there and back. A crash also moves the other shards of that worker.
         long trialMoves = 4 * (sickCount + world.corruptShards.size())
+                + world.crashDelayMsByShard.size()
                 + 2L * (recentCrashCount + world.crashCount) * (world.crashDelayMsByShard.isEmpty() ? 1 : shardCount);
         assertThat((long) world.moveCount).as("the moves at the end").isLessThanOrEqualTo(trialMoves);
         // A worker that has died unnoticed can be assigned its share, which stays with the holders and is assigned

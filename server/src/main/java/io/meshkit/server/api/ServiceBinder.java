@@ -22,7 +22,6 @@ import io.meshkit.server.runtime.calls.RpcHandlers;
 import io.meshkit.server.runtime.calls.RpcHandlers.Handler;
 import io.meshkit.server.runtime.calls.Waits;
 import io.meshkit.v1.ErrorDetail;
-import io.meshkit.v1.SimulateMutationsRequest;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.WireForm;
 import java.util.List;
@@ -63,15 +62,6 @@ public final class ServiceBinder {
         this.rpcs = rpcs;
         this.watches = watches;
         this.requestTimeoutMs = requestTimeoutMs;
-        rpcs.on(
-                SimulateMutationsRequest.class,
-                (request, caller, deadline) -> reads.readAtLevel(
-                        request.getRead(),
-                        deadline,
-                        (view, info) -> mutations
-                                .simulate(view, request, caller, deadline)
-                                .setReadInfo(info)
-                                .build()));
     }
 
     /**

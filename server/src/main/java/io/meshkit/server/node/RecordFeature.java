@@ -4,6 +4,7 @@ import io.meshkit.api.RequestIds;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.server.api.Mutations;
 import io.meshkit.server.api.ServiceBinder;
+import io.meshkit.server.api.SimulationRpcHandlers;
 import io.meshkit.server.api.StatusRpcHandlers;
 import io.meshkit.server.api.compat.ControlServices;
 import io.meshkit.server.api.policy.TransportReports;
@@ -35,8 +36,9 @@ final class RecordFeature {
         WatchRpcHandlers watches = new WatchRpcHandlers(
                 hub, limits, context.replica, context.reads, context.readAuthorizer, node.clusterId(), timeoutMs);
         statusHandlers(context).addTo(context.rpcs);
-        ServiceBinder services =
-                new ServiceBinder(mutations(context), context.reads, context.rpcs, watches::bind, timeoutMs);
+        Mutations mutations = mutations(context);
+        new SimulationRpcHandlers(context.reads, mutations).addTo(context.rpcs);
+        ServiceBinder services = new ServiceBinder(mutations, context.reads, context.rpcs, watches::bind, timeoutMs);
         // The older OmniRelay control API, which translates its calls to the handlers above.
         ControlServices legacyServices = new ControlServices(
                 context.reads, context.rpcs, watches, node.config().node(), node.clock());

@@ -1,10 +1,10 @@
 package io.omnirelay.cli.ops.imports;
 
-import com.google.gson.JsonParser;
 import com.google.protobuf.Message;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.UnifiedDiff;
 import io.omnirelay.transport.internal.formats.JsonNodeParser;
+import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ public record Difference(
         if (json == null) {
             return "";
         }
-        return json.startsWith("\"") ? JsonParser.parseString(json).getAsString() : null;
+        return json.startsWith("\"") ? JsonTrees.parse(json).getAsString() : null;
     }
 
     private static Map<String, String> valuesByPath(Message record) {
