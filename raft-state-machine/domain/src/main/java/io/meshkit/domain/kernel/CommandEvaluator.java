@@ -38,6 +38,7 @@ final class CommandEvaluator {
     private StateCounters counters;
     private long journalBytes;
     private boolean replacedState;
+    private boolean isSimulation;
 
     /**
      * The result of running a command's handler.
@@ -146,6 +147,15 @@ final class CommandEvaluator {
         } catch (Budget.ExceededException e) {
             return rejected(e.error());
         }
+    }
+
+    /** Runs the command as {@link #decide} does, but from now on without the journal, which no simulation reads. */
+    CommandOutcome simulate(DecodedCommand<?> request, Budget budget) {
+        isSimulation = true;
+        ErrorDetail restoreError = checkNotRestoring(request.handler());
+        return restoreError != null
+                ? rejected(restoreError)
+                : decide(request, Requests.options(request.operation()), budget).outcome();
     }
 
     /** Runs the handler again to determine what to redact from a stored outcome, and discards its changes. */
@@ -316,8 +326,7 @@ final class CommandEvaluator {
     }
 
     private void appendToJournal(CommandContext context, String rpcName, @Nullable ChangeOrigin origin) {
-        // Nothing reads the journal of a simulation, which has no log entry.
-        if (index == 0) {
+        if (isSimulation) {
             journalBytes += context.changedBytes();
             return;
         }

@@ -208,17 +208,9 @@ public final class EntryApplier {
         return orPostponed(() -> evaluator.dryRun(request, Budget.forOperation(request.operation(), mayBeCostly)));
     }
 
-    /** Evaluates the command outside the log, and lets later ones see its changes. */
+    /** Evaluates the command outside the log, and lets later ones see its changes. This applier's batch must not be written. */
     public CommandOutcome simulate(DecodedCommand<?> request) {
-        ErrorDetail restoreError = evaluator.checkNotRestoring(request.handler());
-        return restoreError != null
-                ? evaluator.rejected(restoreError)
-                : evaluator
-                        .decide(
-                                request,
-                                Requests.options(request.operation()),
-                                Budget.forOperation(request.operation(), true))
-                        .outcome();
+        return evaluator.simulate(request, Budget.forOperation(request.operation(), true));
     }
 
     /** Returns about how many bytes of old and new records the commands so far have changed. */
