@@ -87,7 +87,7 @@ final class SimRegistry implements AutoCloseable {
 
     /** Nothing happens until the next leader is elected, which gives every lease its whole TTL. */
     void loseLeader(long ms) {
-        electionEndMs = time.ms() + ms;
+        electionEndMs = Math.max(electionEndMs, time.ms() + ms);
         time.afterMs(ms, () -> {
             term++;
             List.copyOf(expiresAtMs.keySet()).forEach(this::renew);

@@ -151,7 +151,10 @@ class RebalancingTest {
         assertThat(plans()).allMatch(plan -> plan.getState() == RebalancePlanState.REBALANCE_PLAN_STATE_COMPLETED);
         assertThat(plans().stream().mapToInt(RebalancePlan::getMovesCount).sum())
                 .isLessThanOrEqualTo(20);
-        assertThat(plans().getFirst().getMoves(0).getReason()).contains("more than its share");
+        assertThat(plans().getFirst().getMovesList())
+                .singleElement()
+                .matches(move -> move.getReason().contains("on trial"));
+        assertThat(plans().getLast().getMoves(0).getReason()).contains("more than its share");
     }
 
     @Test
