@@ -32,7 +32,7 @@ class GitGuideTest extends GrantedCredentials {
         Files.writeString(file, records.replace("name: orders,", "name: billing,"));
         Cli.Result refused = job("orders", "apply");
         assertThat(refused.out()).contains("failed: service billing: FORBIDDEN", "orders.yaml, line 5)");
-        assertThat(refused.err()).contains("nothing is pruned");
+        assertThat(refused.err()).contains("Nothing was applied");
         assertThat(admin.ok("mesh", "export", "--for-git").replaceAll("(?m)^.*orders.*\n", ""))
                 .isEqualTo(billing);
 

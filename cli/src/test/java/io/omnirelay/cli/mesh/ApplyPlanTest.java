@@ -77,6 +77,15 @@ class ApplyPlanTest extends ApplyFixture {
     }
 
     @Test
+    void policyThatWouldBlockTheSetsOwnInventory_isRefused() {
+        String policy = "policies: [{id: p, verbs: [PutConfig], requiredApprovals: 1}]";
+        for (String command : List.of("diff", "apply")) {
+            assertThat(refused(command + SET, policy, ErrorCode.FORBIDDEN).err())
+                    .contains("a.applyset", "policy p");
+        }
+    }
+
+    @Test
     void planThatIsSimulatedInParts_knowsItsEarlierSteps() {
         registry.server().on("SimulateMutations", request -> {
             if (((SimulateMutationsRequest) request).getMutationsCount() > 12) {

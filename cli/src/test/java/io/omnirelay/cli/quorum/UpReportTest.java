@@ -59,10 +59,10 @@ class UpReportTest {
     }
 
     @Test
-    void aFailure_is1_andSaysWhoServes() {
+    void aFailure_is11_andSaysWhoServes() {
         StartupState ended = new StartupState("node-3", State.ENDED, false, "node-3 exited with code 1:\n  it is so");
 
-        assertThat(print(Format.TABLE, true, ONE, TWO, ended)).isEqualTo(1);
+        assertThat(print(Format.TABLE, true, ONE, TWO, ended)).isEqualTo(11);
         assertThat(err())
                 .isEqualTo("error: INTERNAL: node-3 exited with code 1:\n  it is so\n"
                         + "hint: The quorum is served by node-1, node-2."
@@ -70,10 +70,10 @@ class UpReportTest {
     }
 
     @Test
-    void aNodeStillOnItsWay_is1_whileTheOthersServe() {
+    void aNodeStillOnItsWay_is11_whileTheOthersServe() {
         StartupState coming = new StartupState("node-3", State.COMING, false, "node-3 is not ready yet");
 
-        assertThat(print(Format.TABLE, true, ONE, TWO, coming)).isEqualTo(1);
+        assertThat(print(Format.TABLE, true, ONE, TWO, coming)).isEqualTo(11);
         assertThat(err())
                 .isEqualTo("error: NOT_READY: after 9 s node-3 is not ready yet\n"
                         + "hint: The quorum is served by node-1, node-2."
@@ -98,7 +98,7 @@ class UpReportTest {
         StartupState taken =
                 new StartupState("node-3", State.PORTS_TAKEN, false, "node-3 was not started: port 1 in use");
 
-        assertThat(print(Format.JSON, true, ONE, TWO, taken)).isEqualTo(1);
+        assertThat(print(Format.JSON, true, ONE, TWO, taken)).isEqualTo(11);
         assertThat(err()).startsWith("{").contains("\"code\":\"PORT_IN_USE\"");
         assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("{\n  \"ready\": true");
     }

@@ -26,12 +26,6 @@ public final class ApplyRules extends WriteRules {
         this.options = options;
     }
 
-    /** The owner of a field depends on the stored record, so a decision holds only for the version that was read. */
-    @Override
-    boolean updatesConditionally() {
-        return true;
-    }
-
     private boolean hasSet() {
         return options.hasSet();
     }

@@ -109,6 +109,13 @@ record Change(
     }
 
     ImportResult failed(ErrorDetail error) {
-        return ImportResult.failed(kind, name, error);
+        return ImportResult.failed(
+                kind,
+                name,
+                desired == null
+                        ? error.toBuilder()
+                                .setMessage("cannot prune it: " + error.getMessage())
+                                .build()
+                        : error);
     }
 }

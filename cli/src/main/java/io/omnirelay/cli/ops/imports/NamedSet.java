@@ -36,6 +36,9 @@ import java.util.stream.Collectors;
 public final class NamedSet {
     private static final int WRITE_ATTEMPTS_MAX = 5;
 
+    /** So many changes of rights fit into one request together with the inventory. */
+    private static final int CHECKED_RIGHTS_MAX = 500;
+
     private final RecordClient client;
     private final MutationOptions options;
     private final ApplyOptions apply;
@@ -178,7 +181,13 @@ public final class NamedSet {
     public void check(Plan plan) {
         try {
             if (!plan.isEmpty() || !settledNames.isEmpty() || inventory.hasChanged()) {
-                inventory.checkWrite();
+                inventory.checkWrite(List.of());
+            }
+            // The inventory is written again at the end, and a set that forbids this could never be applied again.
+            List<Message> rights =
+                    plan.requestsOnRights().limit(CHECKED_RIGHTS_MAX).toList();
+            if (!rights.isEmpty()) {
+                inventory.checkWrite(rights);
             }
         } catch (RegistryException e) {
             throw e.code() != ErrorCode.LIMIT_EXCEEDED || departedCount() == 0

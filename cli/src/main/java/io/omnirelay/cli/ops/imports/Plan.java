@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.imports;
 
+import com.google.protobuf.Message;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
@@ -145,6 +146,11 @@ public final class Plan implements AutoCloseable {
 
     List<Step> steps() {
         return steps;
+    }
+
+    /** Returns the requests that change rights and policies, in their order. */
+    Stream<Message> requestsOnRights() {
+        return steps.stream().filter(step -> stage(step) > 0).flatMap(step -> step.requests().stream());
     }
 
     public boolean isEmpty() {

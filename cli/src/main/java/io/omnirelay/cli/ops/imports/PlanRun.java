@@ -141,9 +141,9 @@ public final class PlanRun {
             Step step, List<Message> requests, String idSuffix, int attempt) {
         Change change = step.change();
         Supplier<Message> stored = change.stored();
-        boolean isConditional =
-                step.phase() == Phase.REMOVE || (step.phase() == Phase.WRITE && planner.updatesConditionally());
-        String etag = stored != null && isConditional ? Etags.etagOf(RecordAdapter.meta(stored.get())) : "";
+        // A decision holds only for the version that was read, which may be minutes old.
+        String etag =
+                stored != null && step.phase() != Phase.SET_STATE ? Etags.etagOf(RecordAdapter.meta(stored.get())) : "";
         CompletableFuture<?> chain = CompletableFuture.completedFuture(null);
         for (Message request : requests) {
             MutationOptions requestOptions = optionsOf(request, etag, idSuffix);

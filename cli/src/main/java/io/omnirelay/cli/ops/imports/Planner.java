@@ -88,11 +88,6 @@ public final class Planner {
                 .thenCompose(stored -> decide(kind, record, () -> stored, message -> () -> message));
     }
 
-    /** Returns true if an update must fail when the record has changed since it was read. */
-    boolean updatesConditionally() {
-        return rules.updatesConditionally();
-    }
-
     /** @param keep is called before this method returns */
     private CompletableFuture<Decision> decide(
             RecordAdapter kind,

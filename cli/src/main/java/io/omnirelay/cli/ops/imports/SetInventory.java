@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The config document {@code SET.applyset}, which lists the names of a set's records by kind, like the parent object of
@@ -112,13 +113,17 @@ final class SetInventory {
         }
     }
 
-    /** Throws if the registry would refuse {@link #write}. */
-    void checkWrite() {
+    /** Throws if the registry would refuse {@link #write} after these requests. */
+    void checkWrite(List<Message> earlier) {
         try {
-            SimulateMutationsResponse response =
-                    client.simulate(List.of(RecordClient.simulated(writeRequest())), Map.of(), options);
-            if (response.containsRefusals(0)) {
-                throw new RegistryException(response.getRefusalsOrThrow(0));
+            SimulateMutationsResponse response = client.simulate(
+                    Stream.concat(earlier.stream(), Stream.of(writeRequest()))
+                            .map(RecordClient::simulated)
+                            .toList(),
+                    Map.of(),
+                    options);
+            if (response.containsRefusals(earlier.size())) {
+                throw new RegistryException(response.getRefusalsOrThrow(earlier.size()));
             }
         } catch (RegistryException e) {
             throw inventoryFailed(documentName(), e);
@@ -176,7 +181,8 @@ final class SetInventory {
 
     private static RegistryException inventoryFailed(String document, RegistryException cause) {
         String hint = switch (cause.code()) {
-            case FORBIDDEN -> "The credential must be allowed to read and write this config document.";
+            case FORBIDDEN ->
+                "The credential must be allowed to read and write this config document, also by the policies in the files.";
             case LIMIT_EXCEEDED -> "If the document is too large, split the records into several sets.";
             default -> cause.detail().getHint();
         };

@@ -35,11 +35,6 @@ public sealed class WriteRules permits ApplyRules {
         this.autoBalancedNamespaces = autoBalancedNamespaces;
     }
 
-    /** Returns true if an update must fail when the record has changed since it was read. */
-    boolean updatesConditionally() {
-        return false;
-    }
-
     /** Returns true if a record that someone has deleted is refused. An import exists to add records, but not rights. */
     boolean keepsDeleted(RecordAdapter adapter) {
         return !overridesOperator && adapter.kind().affectsAccess();
