@@ -253,7 +253,8 @@ class SnapshotIT {
         for (String command : List.of("restore", "verify")) {
             Cli.Result result = run(second, "mesh", "backup", command, file.toString());
             assertThat(result.err()).contains(says);
-            assertThat(result.exitCode()).isEqualTo(exitCode);
+            // Damage is what verify looks for, but a failure of a restore.
+            assertThat(result.exitCode()).isEqualTo(exitCode == 1 && command.equals("restore") ? 11 : exitCode);
         }
     }
 

@@ -110,10 +110,8 @@ final class RecordKindRules {
     private static Stream<ArchRule> ofCommandLine() {
         return Stream.of(
                 noClasses().that().resideInAPackage("io.omnirelay..").should().haveSimpleName("RecordKind"),
-                // A dry run creates placeholders for the clusters and peers that other records refer to.
                 noClasses()
-                        .that(resideInAnyPackage("io.omnirelay.cli.file", "io.omnirelay.cli.ops.imports")
-                                .and(not(named("ImportDryRun"))))
+                        .that(resideInAnyPackage("io.omnirelay.cli.file", "io.omnirelay.cli.ops.imports"))
                         .should()
                         .dependOnClassesThat(
                                 KINDS.or(assignableTo(ClusterState.class)).or(assignableTo(PeerAdminState.class))),
