@@ -88,9 +88,9 @@ class ShardServiceProperties {
         long sickCount = world.workers.stream()
                 .filter(worker -> worker.process.isAlive() && worker.health != Health.HEALTHY)
                 .count();
-        // A trial moves one shard there and back. A crash also moves the other shards of that worker.
-        long trialMoves = 4 * (sickCount + world.corruptShards.size())
-                + world.crashDelayMsByShard.size()
+        // A trial moves one shard there and back, and a quarantine may end just now.
+        // A crash also moves the other shards of that worker.
+        long trialMoves = 4 * (sickCount + world.corruptShards.size() + world.crashDelayMsByShard.size())
                 + 2L * (recentCrashCount + world.crashCount) * (world.crashDelayMsByShard.isEmpty() ? 1 : shardCount);
         assertThat((long) world.moveCount).as("the moves at the end").isLessThanOrEqualTo(trialMoves);
         // A worker that has died unnoticed can be assigned its share, which stays with the holders and is assigned
