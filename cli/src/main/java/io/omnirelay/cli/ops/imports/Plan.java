@@ -91,7 +91,7 @@ public final class Plan implements AutoCloseable {
     private Map<Step, ErrorDetail> findOrder(PlanCheck check) {
         for (int round = 1; ; round++) {
             Map<Step, ErrorDetail> refusals = check.simulate(steps);
-            if (round == ROUNDS_MAX || !postpone(refusals.keySet(), round)) {
+            if (refusals.isEmpty() || round == ROUNDS_MAX || !postpone(refusals.keySet(), round)) {
                 return refusals;
             }
         }
@@ -167,7 +167,7 @@ public final class Plan implements AutoCloseable {
         changes().forEach(change -> onResult.accept(change.result(change.outcome())));
     }
 
-    Stream<Change> changes() {
+    private Stream<Change> changes() {
         return steps.stream().filter(step -> step.phase() != Phase.SET_STATE).map(Step::change);
     }
 

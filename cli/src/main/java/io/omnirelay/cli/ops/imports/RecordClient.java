@@ -207,9 +207,8 @@ public final class RecordClient {
         if (!mayList(rights.get(), adapter)) {
             return false;
         }
-        Message.Builder request = adapter.listRequest().toBuilder();
-        request.setField(request.getDescriptorForType().findFieldByName("page"), PAGE)
-                .setField(request.getDescriptorForType().findFieldByName("read"), VISIBLE_ONLY);
+        Message.Builder request = pagedRequest(adapter).toBuilder();
+        request.setField(request.getDescriptorForType().findFieldByName("read"), VISIBLE_ONLY);
         long count = 0;
         boolean isLimited = false;
         for (Message page : client.pages(methodFor(adapter.listRequest()), request.build(), settings)) {
@@ -228,9 +227,13 @@ public final class RecordClient {
 
     /** Lists the records of a kind that the caller may read, in order of name, fetching them page by page. */
     public Stream<? extends Message> listAll(RecordAdapter adapter) {
+        return visibleReads.list(methodFor(adapter.listRequest()), pagedRequest(adapter), Message.class);
+    }
+
+    private static Message pagedRequest(RecordAdapter adapter) {
         Message request = adapter.listRequest();
-        FieldDescriptor page = request.getDescriptorForType().findFieldByName("page");
-        return visibleReads.list(
-                methodFor(request), request.toBuilder().setField(page, PAGE).build(), Message.class);
+        return request.toBuilder()
+                .setField(request.getDescriptorForType().findFieldByName("page"), PAGE)
+                .build();
     }
 }

@@ -318,7 +318,7 @@ public final class ShardSlots {
         List.copyOf(slots.values()).forEach(this::reconcile);
     }
 
-    /** Takes the next step. A request or a call that is under way reconciles the slot again when it ends. */
+    /** Takes the next step. A request or a call that is in flight reconciles the slot again when it ends. */
     private void reconcile(ShardSlot slot) {
         if (slot.assignedRecord == null
                 || !claimingEnabled

@@ -69,7 +69,7 @@ final class Assignments {
                         .map(ShardLoad::owner)
                         .distinct()
                         .count()
-                - trials.countUnderWay();
+                - trials.countInProgress();
     }
 
     /** Returns the commands to propose, and applies their assignments to the balancer. */

@@ -131,9 +131,7 @@ final class Trials {
     /** A worker that has died since gets no further shards, because it does not claim them. */
     private boolean isProven(NodeInfo worker) {
         long sinceMs = usage(worker.id()).servingSinceMs;
-        return owners.eligibility(worker.id()).failure() == null
-                && sinceMs != Long.MAX_VALUE
-                && waiting.isOver(sinceMs, trialMs);
+        return !isFailing(worker.id()) && sinceMs != Long.MAX_VALUE && waiting.isOver(sinceMs, trialMs);
     }
 
     private void judge(NodeInfo worker) {
@@ -194,7 +192,7 @@ final class Trials {
     }
 
     /** Returns how many workers on trial have claimed a shard, and have not failed. */
-    long countUnderWay() {
+    long countInProgress() {
         return onTrial.stream()
                 .filter(id -> usage(id).hasClaimed && !isFailing(id))
                 .count();
@@ -260,7 +258,7 @@ final class Trials {
                 + crashes.getLast().getNodeId();
     }
 
-    /** Explains the trials that are under way, or returns an empty text. */
+    /** Explains the trials that are in progress, or returns an empty text. */
     String describeTrials() {
         List<String> ids = onTrial.stream().filter(this::hasTrialShard).toList();
         return ids.isEmpty()
